@@ -24,7 +24,8 @@ x-node: &node
     INSTAFACE_CLUSTER: compose
     INSTAFACE_CLUSTER_SECRET_FILE: /run/secrets/cluster-secret
     INSTAFACE_MEMBERS: n1,n2,n3,n4,n5
-    INSTAFACE_NODES_PER_MACHINE: '5'
+    # Five nodes, and one share for the databases.
+    INSTAFACE_NODES_PER_MACHINE: '6'
     INSTAFACE_HOST: 0.0.0.0
     # Nothing but the compose network and, through 127.0.0.1, this machine reaches the port.
     INSTAFACE_TRUSTED_NETWORK: '1'

@@ -6,6 +6,7 @@ import { isBootstrapRequest, type BootstrapRequest, type BootstrapResponse } fro
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Channel, Payload } from '#consensus/transport/links.ts';
 import { searchIndexes, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
+import { cacheBaseOf } from '#server/config/memory.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { OnCommand } from './leader/leader-queue.ts';
@@ -205,7 +206,7 @@ export class InstafaceNode implements NodeService {
         if (progress === null) this.#onWarm();
       },
       shared: this.#shared,
-      unappliedBytesMax: config.limits.cacheBytesMax * unappliedShare,
+      unappliedBytesMax: cacheBaseOf(config.limits) * unappliedShare,
       clock,
       ended,
     });

@@ -19,7 +19,6 @@ import type { AddressBook } from './membership/address-book.ts';
 import type { IndexRange, UsageReport } from './node-service.ts';
 import type { BackupNoteFile } from './telemetry/backup-watch.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
-import type { AnsweredCommits } from './read-view/read-session.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
 import type { AppDigests } from './node-service.ts';
 
@@ -114,4 +113,10 @@ export interface NodeCore extends Pick<
   readonly progress: AppliedProgress;
   /** The nodes of the cluster, as this one knows them. */
   readonly members: () => readonly NodeId[];
+}
+
+/** Each read view writes only its own slot, and reads all: a client may ask another thread of the node next. */
+export interface AnsweredCommits {
+  readonly all: Float64Array;
+  readonly slot: number;
 }

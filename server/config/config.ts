@@ -170,6 +170,6 @@ export interface OpenIdProvider {
 interface PlannedLimits {
   /** The node may give up gateway threads for a growing graph, down to this many. Default: it keeps all. */
   readonly gatewayThreadsMin?: number;
-  /** The most memory for the cached answers of a thread. Default: it follows from the size of the cache. */
-  readonly answerBytesMax?: number;
+  /** The part of each cache from which answers, tokens and the tail of the log get their sizes. Default: all of it. */
+  readonly cacheBaseBytes?: number;
 }

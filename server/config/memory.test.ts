@@ -1,75 +1,101 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cacheBytesFor, heapGrowthPercent, heapMbFor, planMemory } from './memory.ts';
+import { indexShare } from '#server/graph/limits.ts';
+import {
+  cacheBaseOf,
+  cacheBytesWith,
+  cacheParts,
+  heapGrowthPercent,
+  heapMbFor,
+  inFlightBytesFor,
+  planMemory,
+} from './memory.ts';
 
 const mebibyte = 2 ** 20;
 
 test.each([
-  { memory: 512, threads: 0, cache: 128, heap: 448 },
-  { memory: 1_024, threads: 0, cache: 128, heap: 448 },
-  { memory: 4_096, threads: 0, cache: 512, heap: 1_216 },
-  { memory: 16_384, threads: 8, cache: 512, heap: 1_216 },
-  { memory: 12_288, threads: 0, cache: 1_536, heap: 3_264 },
-  { memory: 131_072, threads: 0, cache: 2_048, heap: 4_288 },
-])('a node with $memory MiB and $threads threads has caches of $cache MiB', ({ memory, threads, cache, heap }) => {
-  const limits = { memoryBytes: memory * mebibyte, gatewayThreads: threads };
-  expect(cacheBytesFor(limits, Infinity)).toBe(cache * mebibyte);
-  expect(heapMbFor(cache * mebibyte)).toBe(heap);
-  // V8 reports the old and the young generation together.
-  expect(cacheBytesFor(limits, (heap + 48) * mebibyte)).toBe(cache * mebibyte);
+  { memory: 512, cache: 128, base: 128, heap: 448 },
+  { memory: 1_024, cache: 128, base: 128, heap: 448 },
+  { memory: 2_560, cache: 1_024, base: 320, heap: 832 },
+  { memory: 4_096, cache: 2_048, base: 512, heap: 1_216 },
+  { memory: 12_288, cache: 6_144, base: 1_536, heap: 3_264 },
+  { memory: 131_072, cache: 65_536, base: 2_048, heap: 4_288 },
+])('a node with $memory MiB and two cores has a cache of $cache MiB', ({ memory, cache, base, heap }) => {
+  const plan = planMemory({ cores: 2, memoryBytes: memory * mebibyte }, {});
+  expect([plan.cacheBytesMax, cacheBaseOf(plan)]).toEqual([cache * mebibyte, base * mebibyte]);
+  expect(heapMbFor(memory * mebibyte)).toBe(heap);
 });
 
 test.each([
-  { memory: 24_576, resident: 200, percent: 200 },
-  { memory: 24_576, resident: 2_000, percent: 100 },
-  { memory: 512, resident: 200, percent: 100 },
-  { memory: 512, resident: 280, percent: 50 },
-  { memory: 512, resident: 600, percent: 20 },
-])('with $resident of $memory MiB taken, the heap may grow by $percent %', ({ memory, resident, percent }) => {
-  expect(heapGrowthPercent({ memoryBytes: memory * mebibyte, residentBytes: resident * mebibyte })).toBe(percent);
+  { memory: 24_576, resident: 200, heap: 60, percent: 200 },
+  { memory: 24_576, resident: 2_000, heap: 1_800, percent: 100 },
+  { memory: 512, resident: 200, heap: 60, percent: 100 },
+  { memory: 512, resident: 280, heap: 100, percent: 50 },
+  { memory: 512, resident: 600, heap: 400, percent: 20 },
+  { memory: 65_536, resident: 40_000, heap: 2_000, percent: 100 },
+  { memory: 8_192, resident: 4_800, heap: 200, percent: 200 },
+  { memory: 8_192, resident: 6_800, heap: 2_200, percent: 20 },
+])('with $resident of $memory MiB taken, $heap by the heap, that may grow by $percent %', (each) => {
+  const [memoryBytes = 0, residentBytes = 0, heapBytes = 0] = [each.memory, each.resident, each.heap].map(
+    (size) => size * mebibyte,
+  );
+  expect(heapGrowthPercent({ memoryBytes, residentBytes, heapBytes })).toBe(each.percent);
 });
 
-test('a heap that was set small keeps the cache small on a large machine', () => {
-  expect(cacheBytesFor({ memoryBytes: 65_536 * mebibyte, gatewayThreads: 0 }, 496 * mebibyte)).toBe(128 * mebibyte);
-});
+const machinesFrom = (power: number) =>
+  fc.record({
+    cores: fc.integer({ min: 1, max: 128 }),
+    memoryBytes: fc.integer({ min: 100 * power, max: 4_000 }).map((each) => Math.floor(2 ** (each / 100))),
+  });
 
-const machines = fc.record({
-  cores: fc.integer({ min: 1, max: 128 }),
-  memoryBytes: fc.integer({ min: 2_900, max: 4_000 }).map((power) => Math.floor(2 ** (power / 100))),
-});
-const heaps = fc.constantFrom(500 * mebibyte, 4_144 * mebibyte, Infinity);
-
-test('more cores or more memory never give a smaller cache, or fewer threads', () => {
+test('more cores or more memory never hold a smaller graph, or start fewer threads', () => {
   fc.assert(
-    fc.property(machines, machines, heaps, (one, other, heap) => {
+    fc.property(machinesFrom(29), machinesFrom(29), (one, other) => {
       const cores = Math.max(one.cores, other.cores);
-      const larger = planMemory({ cores, memoryBytes: Math.max(one.memoryBytes, other.memoryBytes) }, {}, heap);
-      const smaller = planMemory(one, {}, heap);
-      expect(larger.cacheBytesMax).toBeGreaterThanOrEqual(smaller.cacheBytesMax);
+      const larger = planMemory({ cores, memoryBytes: Math.max(one.memoryBytes, other.memoryBytes) }, {});
+      const smaller = planMemory(one, {});
+      // Each cache is rounded down to a byte.
+      expect(cacheBytesWith(larger, 0) + larger.gatewayThreads).toBeGreaterThanOrEqual(cacheBytesWith(smaller, 0));
       expect(larger.gatewayThreads).toBeGreaterThanOrEqual(smaller.gatewayThreads);
     }),
   );
 });
 
-test('from 1 GiB on, four cores get two threads, and all caches with their garbage leave a quarter of the memory', () => {
+test('from 4 GiB on, a graph of a third of the memory fits, with indexes of 44 % of its size', () => {
   fc.assert(
-    fc.property(machines, heaps, (machine, heap) => {
-      fc.pre(machine.memoryBytes >= 1_024 * mebibyte);
-      const { cacheBytesMax, gatewayThreads } = planMemory(machine, {}, heap);
-      expect(gatewayThreads >= 2).toBe(machine.cores >= 4);
-      expect(2 * cacheBytesMax * (1 + gatewayThreads)).toBeLessThanOrEqual(0.75 * machine.memoryBytes);
+    fc.property(machinesFrom(32), (machine) => {
+      const { values } = cacheParts(cacheBytesWith(planMemory(machine, {}), 0));
+      expect(values * 0.9).toBeGreaterThan(machine.memoryBytes / 3);
+      expect(values * (1 + indexShare)).toBeGreaterThan((1.44 * machine.memoryBytes) / 3);
+    }),
+    { examples: [[{ cores: 4, memoryBytes: 2 ** 32 }]] },
+  );
+});
+
+test('from 1 GiB on, four cores get two threads, and full caches, requests and threads fit into the memory', () => {
+  fc.assert(
+    fc.property(machinesFrom(30), fc.nat(), (machine, draw) => {
+      const plan = planMemory(machine, {});
+      const threads = draw % (plan.gatewayThreads + 1);
+      // `docs/scaling.md` has these sizes. Free space in a cache's buffers adds up to 30 %.
+      const caches = 1.3 * cacheBytesWith(plan, threads) * (1 + threads);
+      const bytes = caches + inFlightBytesFor(machine.memoryBytes) + (160 + 100 * threads) * 1e6;
+      expect(plan.gatewayThreads >= 2).toBe(machine.cores >= 4);
+      expect(bytes / machine.memoryBytes).toBeLessThan(machine.memoryBytes < 2 ** 31 ? 1 : 7 / 8);
     }),
   );
 });
 
 test.each([
-  { given: {}, cache: 2_048, threads: 2 },
-  { given: { gatewayThreads: 0 }, cache: 2_048, threads: 0 },
-  { given: { gatewayThreads: 8 }, cache: 512, threads: 8 },
-  { given: { cacheBytesMax: 256 * mebibyte }, cache: 256, threads: 6 },
-  { given: { cacheBytesMax: 4_096 * mebibyte }, cache: 4_096, threads: 1 },
-  { given: { cacheBytesMax: 4_096 * mebibyte, gatewayThreads: 20 }, cache: 4_096, threads: 20 },
-])('what is set stays, and the rest adapts to it: $given', ({ given, cache, threads }) => {
-  const plan = planMemory({ cores: 8, memoryBytes: 16_384 * mebibyte }, given, Infinity);
-  expect(plan).toEqual({ cacheBytesMax: cache * mebibyte, gatewayThreads: threads });
+  { given: {}, cache: 2_730, threads: 2, withoutThreads: 8_191 },
+  { given: { gatewayThreads: 0 }, cache: 8_192, threads: 0, withoutThreads: 8_192 },
+  { given: { gatewayThreads: 8 }, cache: 910, threads: 8, withoutThreads: 910 },
+  { given: { cacheBytesMax: 256 * mebibyte }, cache: 256, threads: 6, withoutThreads: 256 },
+  { given: { cacheBytesMax: 4_096 * mebibyte }, cache: 4_096, threads: 1, withoutThreads: 4_096 },
+  { given: { cacheBytesMax: 4_096 * mebibyte, gatewayThreads: 20 }, cache: 4_096, threads: 20, withoutThreads: 4_096 },
+])('what is set stays, and the rest adapts to it: $given', ({ given, cache, threads, withoutThreads }) => {
+  const plan = planMemory({ cores: 8, memoryBytes: 16_384 * mebibyte }, given);
+  const sizes = [plan.cacheBytesMax, cacheBytesWith(plan, 0)].map((bytes) => Math.floor(bytes / mebibyte));
+  expect([...sizes, plan.gatewayThreads]).toEqual([cache, withoutThreads, threads]);
+  expect(plan.gatewayThreadsMin).toBe(Object.keys(given).length === 0 ? 0 : threads);
 });

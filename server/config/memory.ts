@@ -6,20 +6,25 @@ import { type Config } from './config.ts';
 import { limitSettings } from './number-settings.ts';
 
 const mebibyte = 2 ** 20;
-/** The share of its memory that a node gives to one cache by default. It has one, and one for each gateway thread. */
-const cacheShare = 1 / 8;
+/** The memory of all caches together: half of the node's, so that a graph of a third fits with its indexes. Below 4 GiB, it is less. */
+const allCaches = { share: 1 / 2, ofSmallNode: 2 / 3, afterBytes: 1_024 * mebibyte };
+/**
+ * The base size of a cache. The number of threads at the start follows from it, and so does whatever also fills up for a small graph, such as
+ * cached answers. The rest of a default cache is only for the graph and its indexes, outside the heap.
+ */
+const base = { share: 1 / 8, bytesMin: limitSettings.cacheBytesMax.fallback, bytesMax: 2_048 * mebibyte };
+/** The share for the caches of the gateway threads at their base size. */
+const threadCachesShare = 1 / 4;
 /** The share for requests and their answers. A small node takes a larger one, up to the bytes that 1,000 live pages need. */
 const inFlightShare = { usual: 1 / 8, ofSmallNode: 1 / 3, smallNodeBytesMax: 128 * mebibyte };
 /** The bounds of that in each thread. The least has room for the largest document. */
 const inFlight = { bytesMin: 16 * mebibyte, heapShareMax: 1 / 4 };
 /** The cache of documents in each thread, as a share of its memory for requests. It comes on top of that. */
 export const documentCacheBytes = { share: 1 / 8, min: 16 * mebibyte, max: 64 * mebibyte };
-/** The share for the heaps of all gateway threads, so that none takes what the consensus needs. */
-const threadsShare = 1 / 2;
-/** A larger cache makes the pauses of the garbage collector longer, and holds no more small values. So only an operator chooses it. */
-const usualCacheBytes = { min: limitSettings.cacheBytesMax.fallback, max: 2_048 * mebibyte };
-/** The heap has space for requests and the log, and for the garbage that a full cache leaves. */
-const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebibyte };
+/** The limits of the heaps of all gateway threads, as a share. They only end a thread that runs away: `heapGrowthPercent` keeps heaps small. */
+const threadHeapsShare = 1 / 2;
+/** The limit of a heap: for the program, and twice the base size for requests, cached answers, small indexes and their garbage. */
+const heap = { programBytes: 192 * mebibyte, perBaseByte: 2 };
 /** Cached answers fill whatever they get, also for a small graph. So the rest of a large cache is for the graph. */
 const answerBytesMax = 256 * mebibyte;
 /** What indexes keep in the heap, such as the values of their tables. More would make collections too long. */
@@ -31,30 +36,26 @@ const smallProcessBytes = 512 * mebibyte;
 /** Garbage may fill the memory up to this share. The rest is for what comes during a collection. */
 const plannedShare = 7 / 8;
 
-type MemoryPlan = Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads' | 'gatewayThreadsMin'>;
+type Limits = Config['limits'];
+type MemoryPlan = Pick<Limits, 'cacheBytesMax' | 'cacheBaseBytes' | 'gatewayThreads' | 'gatewayThreadsMin'>;
 
-/**
- * Chooses the size of each cache and the number of gateway threads, where the operator has not. The cache comes first,
- * and does not depend on the cores: a graph that fits gains more than threads do. `heapBytes`: the limit of the heap.
- */
+/** Chooses the size of each cache and the number of gateway threads at the start, where the operator has not. */
 export function planMemory(
   machine: MachineShare,
-  given: { readonly [Name in keyof MemoryPlan]?: number | null },
-  heapBytes = getHeapStatistics().heap_size_limit,
-): MemoryPlan {
-  const cacheBytesMax =
-    given.cacheBytesMax ?? cacheBytesFor({ ...machine, gatewayThreads: given.gatewayThreads ?? 0 }, heapBytes);
-  const gatewayThreads = given.gatewayThreads ?? gatewayThreadsFor(machine, cacheBytesMax);
+  given: { readonly [Name in 'cacheBytesMax' | 'gatewayThreads']?: number | null },
+): Required<MemoryPlan> {
+  const { memoryBytes } = machine;
+  const cacheBaseBytes = given.cacheBytesMax ?? baseBytesFor(memoryBytes, given.gatewayThreads ?? 0);
+  const gatewayThreads = given.gatewayThreads ?? gatewayThreadsFor(machine, cacheBaseBytes);
+  const ofAll = Math.min(memoryBytes * allCaches.share, (memoryBytes - allCaches.afterBytes) * allCaches.ofSmallNode);
+  const cacheBytesMax = given.cacheBytesMax ?? Math.max(cacheBaseBytes, Math.floor(ofAll / (gatewayThreads + 1)));
   const isSet = (given.cacheBytesMax ?? given.gatewayThreads ?? null) !== null;
-  return { cacheBytesMax, gatewayThreads, gatewayThreadsMin: isSet ? gatewayThreads : 0 };
+  return { cacheBytesMax, cacheBaseBytes, gatewayThreads, gatewayThreadsMin: isSet ? gatewayThreads : 0 };
 }
 
-/** The size of each cache once the node has only so many gateway threads. The thread of the consensus has a cache too. */
-export function cacheBytesWith(plan: MemoryPlan, threads: number): number {
-  const { cacheBytesMax, gatewayThreads, gatewayThreadsMin = gatewayThreads } = plan;
-  return Math.floor(
-    (cacheBytesMax * (gatewayThreads + 1)) / (Math.max(threads, Math.min(gatewayThreadsMin, gatewayThreads)) + 1),
-  );
+function baseBytesFor(memoryBytes: number, gatewayThreads: number): number {
+  const inMemory = memoryBytes * Math.min(base.share, threadCachesShare / gatewayThreads);
+  return Math.floor(Math.max(base.bytesMin, Math.min(inMemory, base.bytesMax)));
 }
 
 /**
@@ -62,39 +63,49 @@ export function cacheBytesWith(plan: MemoryPlan, threads: number): number {
  * garbage collection. With fewer than four, threads would only take time from each other.
  */
 function gatewayThreadsFor({ cores, memoryBytes }: MachineShare, cacheBytes: number): number {
-  const inMemory = (memoryBytes * threadsShare) / Math.max(threadHeapBytesMin, heap.perCacheByte * cacheBytes);
+  const inMemory = (memoryBytes * threadCachesShare) / Math.max(base.bytesMin, cacheBytes);
   return cores < 4 ? 0 : Math.floor(Math.min(limitSettings.gatewayThreads.fallback, cores - 2, inMemory));
 }
 
-/** The default size of each cache of a node that must have this many threads. */
-export function cacheBytesFor(
-  { memoryBytes, gatewayThreads }: Pick<Config['limits'], 'memoryBytes' | 'gatewayThreads'>,
-  heapBytes: number,
-): number {
-  const inMemory = memoryBytes * Math.min(cacheShare, threadsShare / gatewayThreads / heap.perCacheByte);
-  const inHeap = (heapBytes - heap.youngBytes - heap.baseBytes) / heap.perCacheByte;
-  return Math.floor(Math.max(usualCacheBytes.min, Math.min(inMemory, inHeap, usualCacheBytes.max)));
+/** The size of each cache once the node has only so many gateway threads. The thread of the consensus has a cache too. */
+export function cacheBytesWith(plan: MemoryPlan, threads: number): number {
+  const { cacheBytesMax, gatewayThreads, gatewayThreadsMin = gatewayThreads } = plan;
+  const kept = Math.max(threads, Math.min(gatewayThreadsMin, gatewayThreads));
+  return Math.floor((cacheBytesMax * (gatewayThreads + 1)) / (kept + 1));
+}
+
+/** The size of a cache, for all that is derived from it and is not the graph. See `base`. */
+export function cacheBaseOf(limits: Pick<Limits, 'cacheBytesMax' | 'cacheBaseBytes'>): number {
+  return Math.min(limits.cacheBytesMax, limits.cacheBaseBytes ?? Infinity);
 }
 
 /** The size of the old generation of each gateway thread, in MiB. */
-export function threadHeapMbFor({ memoryBytes, gatewayThreads }: Config['limits']): number {
-  const share = Math.max(threadHeapBytesMin, (memoryBytes * threadsShare) / gatewayThreads);
+export function threadHeapMbFor({ memoryBytes, gatewayThreads }: Limits): number {
+  const share = Math.max(threadHeapBytesMin, (memoryBytes * threadHeapsShare) / gatewayThreads);
   return Math.floor(Math.min(getHeapStatistics().heap_size_limit, share) / mebibyte);
 }
 
-/** The size of the old generation, in MiB, for a process with a cache of this size. */
-export function heapMbFor(cacheBytes: number): number {
-  return Math.ceil((heap.baseBytes + heap.perCacheByte * Math.max(cacheBytes, usualCacheBytes.min)) / mebibyte);
+/** The size of the old generation of a node's process, in MiB. The graph is outside the heap, so the size of its cache does not count. */
+export function heapMbFor(memoryBytes: number): number {
+  return Math.ceil((heap.programBytes + heap.perBaseByte * baseBytesFor(memoryBytes, 0)) / mebibyte);
+}
+
+interface ProcessMemory {
+  readonly memoryBytes: number;
+  readonly residentBytes: number;
+  /** The heaps of all threads. The graph is outside them, and does not grow with the garbage. */
+  readonly heapBytes: number;
 }
 
 /**
  * By how many percent the heap may grow after a collection, before the next one begins. At 40 %, collections take a sixth of the time of a
- * mutation. So a small process may triple and a large one double, as long as that fits into its memory.
+ * mutation. So a small heap may triple and a large one double, as long as the process fits into its memory.
  */
-export function heapGrowthPercent(now: { readonly memoryBytes: number; readonly residentBytes: number }): number {
-  const { memoryBytes, residentBytes } = now;
-  const mostPercent = residentBytes < smallProcessBytes ? 200 : 100;
-  const fits = (percent: number): boolean => residentBytes * (1 + percent / 100) <= memoryBytes * plannedShare;
+export function heapGrowthPercent({ heapBytes, memoryBytes, residentBytes }: ProcessMemory): number {
+  // Garbage also holds memory outside the heap, such as the buffers of requests.
+  const growingBytes = Math.min(residentBytes, heapBytes + heap.programBytes);
+  const mostPercent = growingBytes < smallProcessBytes ? 200 : 100;
+  const fits = (percent: number) => residentBytes + (growingBytes * percent) / 100 <= memoryBytes * plannedShare;
   // The steps are few, because Node keeps compiled code apart for each value.
   return [mostPercent, 100, 50].find(fits) ?? 20;
 }

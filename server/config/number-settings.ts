@@ -83,7 +83,8 @@ export const limitSettings = {
     fallback: 128 * mebibyte,
     min: mebibyte,
     max: 64 * gibibyte,
-    about: 'memory of each cache; the default is computed: an eighth of the memory, from this value up to 2 GiB',
+    about:
+      'memory of each cache; the default is computed: all share up to half of the memory, and each has this value or more',
   },
   inFlightBytesMax: {
     fallback: 0,
@@ -186,7 +187,8 @@ export const limitSettings = {
     fallback: 16,
     min: 0,
     max: 64,
-    about: 'threads that serve clients; the default is computed from cores and memory, up to this value; 0: none',
+    about:
+      'threads that serve clients; the default is computed, up to this value, and falls as the graph grows; 0: none',
   },
   operationsPerSecondMax: {
     fallback: 1_000,

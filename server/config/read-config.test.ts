@@ -193,7 +193,7 @@ describe('a configuration', () => {
   it('divides the machine between its nodes, unless their memory is set', () => {
     const env = { INSTAFACE_NODES_PER_MACHINE: '64' };
     expect(64 * read({}, env).limits.memoryBytes).toBeLessThanOrEqual(totalmem());
-    expect(read({}, { ...env, INSTAFACE_MEMORY_BYTES: '2 GiB' }).limits.cacheBytesMax).toBe(2 ** 28);
+    expect(read({}, { ...env, INSTAFACE_MEMORY_BYTES: '4 GiB' }).limits.cacheBytesMax).toBe(2 ** 31);
   });
 
   it('plans threads for the cores that are set', () => {

@@ -359,15 +359,15 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     traces: traces === null ? 'none' : `${traces.ratio} of them`,
     peerTls: config.peerTls === null ? 'none' : 'given',
     timings: listed(config.timings, timingSettings),
-    limits: listed<keyof typeof limitSettings>(config.limits, limitSettings),
+    limits: listed(config.limits, { ...limitSettings, cacheBaseBytes: true, gatewayThreadsMin: true }),
     logLevel: config.logLevel,
   };
 }
 
 /** The numbers that the table lists, without any other field of `values`. */
 function listed<Name extends string>(
-  values: Readonly<Record<Name, number>>,
+  values: Readonly<Partial<Record<Name, number>>>,
   table: Readonly<Record<Name, unknown>>,
-): Readonly<Record<string, number>> {
+): Readonly<Record<string, number | undefined>> {
   return Object.fromEntries((Object.keys(table) as Name[]).map((name) => [name, values[name]]));
 }

@@ -24,6 +24,7 @@ type Limits =
   | 'memoryBytes'
   | 'gatewayThreads'
   | 'cacheBytesMax'
+  | 'cacheBaseBytes'
   | 'inFlightBytesMax'
   | 'responseCache'
   | 'requestBodyBytesMax'

@@ -1,4 +1,4 @@
-import type { AnsweredCommits } from '#server/cluster/read-view/read-session.ts';
+import type { AnsweredCommits } from '#server/cluster/node-core.ts';
 import type { Config } from '#server/config/config.ts';
 import { cacheBytesWith, cacheParts } from '#server/config/memory.ts';
 import { nearlyFullShare } from '#server/graph/limits.ts';

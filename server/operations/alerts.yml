@@ -141,11 +141,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The graph takes {{ $value | humanizePercentage }} of its space in the cache of {{ $labels.node }}. From 90% on, it does not fit after a restart.'
-          action: Raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md).
+          action: Give the node more memory, or raise INSTAFACE_CACHE_BYTES_MAX if it is set (docs/scaling.md).
       - alert: InstafaceCacheOutgrown
         expr: instaface_cache_fill_ratio >= 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: 'The graph has outgrown the cache of {{ $labels.node }}, so more reads need the database.'
-          action: Raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md). If reads are fast enough, silence this alert.
+          action: Give the node more memory, or raise INSTAFACE_CACHE_BYTES_MAX if it is set (docs/scaling.md). If reads are fast enough, silence this alert.

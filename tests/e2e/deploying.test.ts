@@ -88,7 +88,7 @@ async function onOneMachine(app: App): Promise<void> {
   const { folder, ports, run, site } = app;
   await ensureNginxImage(/nginx:\S+/.exec(await run('docker compose config --images'))?.[0] ?? '');
   const secret = secretLine.replace('…', () => webhookSecret);
-  appendFileSync(join(folder, 'secrets/app.env'), `${secret}INSTAFACE_NODES_PER_MACHINE=4\n`);
+  appendFileSync(join(folder, 'secrets/app.env'), `${secret}INSTAFACE_NODES_PER_MACHINE=5\n`);
   appendFileSync(
     join(folder, 'instaface.graphql'),
     'type Essay @entity { text: String! @constraint(maxLength: 260000) }',
@@ -101,7 +101,7 @@ async function onOneMachine(app: App): Promise<void> {
   writeFileSync(join(folder, 'docker-compose.override.yml'), JSON.stringify({ services: Object.fromEntries(limits) }));
   await run(up);
   expect(await run('docker compose exec -T n1 printenv INSTAFACE_NODES_PER_MACHINE INSTAFACE_SITE_URL')).toBe(
-    `4\n${site}\n`,
+    `5\n${site}\n`,
   );
   expect((await run(doctor)).match(/\bworks$/gm), 'the decoder, the store and the disk').toHaveLength(3);
   await run('docker compose exec -T n1 test ! -e secrets && git init --quiet && git check-ignore secrets/app.env');

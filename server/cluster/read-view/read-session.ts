@@ -13,7 +13,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
-import type { NodeCore } from '../node-core.ts';
+import type { AnsweredCommits, NodeCore } from '../node-core.ts';
 import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
 import type { FetchCost, FetchOptions, Fills } from './fills.ts';
@@ -21,12 +21,6 @@ import { MemoryQueries, queryJson, type NodeIndexes } from './memory-queries.ts'
 import { bytesOfResult, PinnedValues } from './pinned-values.ts';
 import { ReadIndexRounds } from './read-index-rounds.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
-
-/** Each read view writes only its own slot, and reads all: a client may ask another thread of the node next. */
-export interface AnsweredCommits {
-  readonly all: Float64Array;
-  readonly slot: number;
-}
 
 interface ReadGateOptions
   extends

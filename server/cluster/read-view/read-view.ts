@@ -4,7 +4,7 @@ import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { usedIndexes, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
 import type { Config } from '#server/config/config.ts';
-import { cacheParts } from '#server/config/memory.ts';
+import { cacheBaseOf, cacheParts } from '#server/config/memory.ts';
 import { historyGaps } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { InstafaceNodeOptions } from '../node-core.ts';
@@ -112,7 +112,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const { self } = links;
     const { storeReads, submit, status } = leaderBeside;
     this.#options = options;
-    const touched = new LastTouched(cacheParts(limits.cacheBytesMax).touched);
+    const touched = new LastTouched(cacheParts(cacheBaseOf(limits)).touched);
     this.#touchWatch = new TouchWatch(touched, clock);
     const raftStatus = (this.raftStatus = new RaftStatusWatch(clock, raft.status()));
     this.#applier = new Applier({
@@ -252,7 +252,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   /** Drops old entries from memory. Those after `keepAfter` are still needed. */
   trimTail(keepAfter: LogIndex): void {
     const { cache, config } = this.#options;
-    const bytesMax = Math.min(config.limits.cacheBytesMax * tailBytesShare, tailBytesMax);
+    const bytesMax = Math.min(cacheBaseOf(config.limits) * tailBytesShare, tailBytesMax);
     cache.tail.trim({ keepAfter, bytesMax, entriesMax: tailEntriesMax });
   }
 

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { cacheParts, planMemory } from '#server/config/memory.ts';
+import { cacheBytesWith, cacheParts, planMemory } from '#server/config/memory.ts';
+import { nearlyFullShare } from '#server/graph/limits.ts';
 import { filledShare } from '../read-view/preloader.ts';
 import { cacheWarning } from './cache-warning.ts';
 
@@ -20,11 +21,17 @@ test('the sizes in the manual, to which the warning refers, are those of the cod
   expect(rows).toHaveLength(3);
   for (const row of rows) {
     const [gibibytes = 0, cores = 0, ...stated] = row.replaceAll(',', '').match(/\d+/g)?.map(Number) ?? [];
-    const { cacheBytesMax, gatewayThreads } = planMemory({ cores, memoryBytes: gibibytes * 2 ** 30 }, {}, Infinity);
-    const graphBytes = cacheParts(cacheBytesMax).values * filledShare;
+    const plan = planMemory({ cores, memoryBytes: gibibytes * 2 ** 30 }, {});
+    const allBytes = cacheBytesWith(plan, 0);
+    const { values } = cacheParts(allBytes);
+    const graphBytes = values * filledShare;
+    const withThreads =
+      plan.gatewayThreads === 0 ? graphBytes : cacheParts(plan.cacheBytesMax).values * nearlyFullShare;
     // Two digits, rounded down, so that so many people do fit.
     const unit = 10 ** (Math.floor(Math.log10(graphBytes / personBytes)) - 1);
     const people = Math.floor(graphBytes / personBytes / unit) * unit;
-    expect(stated).toEqual([gatewayThreads, cacheBytesMax / mebibyte, Math.floor(graphBytes / mebibyte), people]);
+    const sizes = [allBytes, withThreads, graphBytes].map((bytes) => Math.round(bytes / mebibyte));
+    expect(stated).toEqual([plan.gatewayThreads, ...sizes, people]);
+    expect(read('README.md')).toMatch(new RegExp(`${people.toLocaleString('en')}[a-z ]* in ${gibibytes} GiB`));
   }
 });

@@ -8,5 +8,5 @@ export function cacheWarning(fill: number | null, cacheBytes: number): string | 
     fill < 1
       ? `the graph will soon outgrow ${cache}`
       : `the graph has outgrown ${cache}, so more reads need the database`;
-  return `${state}: raise INSTAFACE_CACHE_BYTES_MAX, up to a third of the node's memory (docs/scaling.md)`;
+  return `${state}: give the node more memory, or raise INSTAFACE_CACHE_BYTES_MAX if it is set (docs/scaling.md)`;
 }

@@ -2,14 +2,14 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { healthAt, type Health } from '#server/client/node-health.ts';
-import { readNumber, variableOf, type SettingName } from '#server/config/number-settings.ts';
+import { readNumber, variableOf } from '#server/config/number-settings.ts';
 import { readExitReport, type ExitReport } from '#server/node/process/exit-report.ts';
 import { replacementsAt, type CodeErrors, type ReplaceFunctions } from '#server/node/process/replace-functions.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 import { allowStep, standbyVariable } from '#server/node/process/standby.ts';
 import { readTerminalLine } from '#server/node/process/terminal-line.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
-import { cacheBytesFor, heapMbFor } from '#server/config/memory.ts';
+import { heapMbFor } from '#server/config/memory.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { kebab } from '#server/config/config-source.ts';
 
@@ -21,10 +21,8 @@ import { kebab } from '#server/config/config-source.ts';
  * come last and override these options.
  */
 function engineOptions(env: NodeJS.ProcessEnv): string {
-  const given = (name: SettingName): number | null => readNumber(name, env[variableOf(name)] ?? '');
-  const memoryBytes = given('memoryBytes') || machineShare().memoryBytes;
-  const cacheBytes = Math.max(given('cacheBytesMax') ?? 0, cacheBytesFor({ memoryBytes, gatewayThreads: 0 }, Infinity));
-  return `--max-semi-space-size=16 --max-old-space-size=${heapMbFor(cacheBytes)} --v8-pool-size=1`;
+  const memoryBytes = readNumber('memoryBytes', env[variableOf('memoryBytes')] ?? '') || machineShare().memoryBytes;
+  return `--max-semi-space-size=16 --max-old-space-size=${heapMbFor(memoryBytes)} --v8-pool-size=1`;
 }
 
 export interface NodeProcessOptions {

@@ -1,6 +1,6 @@
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
 import type { FairPool } from '#consensus/collections/fair-pool.ts';
-import { cacheParts, documentCacheBytesFor, inFlightBytesOfThread } from '#server/config/memory.ts';
+import { cacheBaseOf, cacheParts, documentCacheBytesFor, inFlightBytesOfThread } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -106,7 +106,7 @@ export class OperationEngine {
     this.budget = new MemoryBudget(inFlightBytes, reportShortages(log, options.onFull));
     counters.exposeMemoryBudget(() => this.budget.stats());
     counters.exposeDocuments(() => ({ bytes: this.#documents.bytes + this.#trusted.bytes }));
-    const { answers } = cacheParts(limits.cacheBytesMax);
+    const { answers } = cacheParts(cacheBaseOf(limits));
     this.#responseCache = new ResponseCache(limits.responseCache === 0 ? 0 : answers.max);
     const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
     this.#resizing = setInterval(resize, resizeEveryMs).unref();

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { unescape } from 'node:querystring';
-import { verifiedTokensFor } from '#server/config/memory.ts';
+import { cacheBaseOf, verifiedTokensFor } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Caller, CallerCheck } from '../context/caller.ts';
@@ -51,7 +51,7 @@ export class Access implements CallerCheck {
   ) {
     this.#log = log;
     this.sessions = sessions;
-    this.#verifiedMax = verifiedTokensFor(config.limits?.cacheBytesMax ?? 0);
+    this.#verifiedMax = verifiedTokensFor(config.limits ? cacheBaseOf(config.limits) : 0);
     this.#credentials = config;
     this.#jsonWebTokens = this.#issuerOf(config);
   }

@@ -1,4 +1,4 @@
-import { verifiedTokensFor } from '#server/config/memory.ts';
+import { cacheBaseOf, verifiedTokensFor } from '#server/config/memory.ts';
 import type { Module } from '../module.ts';
 import { Accounts } from './accounts.ts';
 import { accountOperations, followAccounts, inSession } from './evaluate-accounts.ts';
@@ -40,7 +40,7 @@ export const accounts: Module = {
       linkPage: config.linkPage,
       signInByLink: config.signInByLink ?? 'off',
       limits,
-      verifiedTokensMax: verifiedTokensFor(limits.cacheBytesMax),
+      verifiedTokensMax: verifiedTokensFor(cacheBaseOf(limits)),
       isAllowedOrigin,
     });
   },

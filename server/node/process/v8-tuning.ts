@@ -1,8 +1,12 @@
 import { createHook } from 'node:async_hooks';
-import { setFlagsFromString } from 'node:v8';
+import { setTimeout as pause } from 'node:timers/promises';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import type { Worker } from 'node:worker_threads';
 import { heapGrowthPercent } from '#server/config/memory.ts';
 
 const paceEveryMs = 250;
+/** How often the other threads are woken to tell the size of their heaps. */
+const askEveryMs = 1_000;
 
 /**
  * Lets the garbage collector run seldom while memory is left, and often when the process nears `memoryBytes`. V8 itself only knows the limit of
@@ -10,13 +14,35 @@ const paceEveryMs = 250;
  */
 export function paceCollections(memoryBytes: number): void {
   let percent = 0;
+  const ofThreads = followThreadHeaps();
   const pace = (): void => {
-    const wanted = heapGrowthPercent({ memoryBytes, residentBytes: process.memoryUsage.rss() });
+    const heapBytes = getHeapStatistics().total_physical_size + ofThreads();
+    const wanted = heapGrowthPercent({ memoryBytes, residentBytes: process.memoryUsage.rss(), heapBytes });
     if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
     percent = wanted;
   };
   pace();
   setInterval(pace, paceEveryMs).unref();
+}
+
+/** Returns a function that tells how large the heaps of the other threads were lately. Each has one question open at most. */
+function followThreadHeaps(): () => number {
+  const bytesByThread = new Map<Worker, number>();
+  const follow = async (worker: Worker): Promise<void> => {
+    while (bytesByThread.has(worker)) {
+      await pause(askEveryMs, null, { ref: false });
+      const statistics = await worker.getHeapStatistics().catch(() => null);
+      if (statistics !== null && bytesByThread.has(worker)) bytesByThread.set(worker, statistics.total_physical_size);
+    }
+  };
+  process.on('worker', (worker) => {
+    bytesByThread.set(
+      worker.once('exit', () => bytesByThread.delete(worker)),
+      0,
+    );
+    void follow(worker);
+  });
+  return () => bytesByThread.values().reduce((sum, bytes) => sum + bytes, 0);
 }
 
 /**
