@@ -1,8 +1,8 @@
 import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
 import { mix } from '#server/graph/mix.ts';
-import { takeFromRegion } from './regions.ts';
-import { noAddress, wordBytes, type Addresses } from './slabs.ts';
+import { grown } from './regions.ts';
+import { noAddress, type Addresses } from './slabs.ts';
 
 /** The kind of a record, in the low bits of its code. The number of its type is in the high bits. */
 export const recordKinds = { entity: 0, unique: 1, association: 2, count: 3, list: 4 } as const;
@@ -10,6 +10,7 @@ const kindMask = 7;
 const { unique: uniqueKind, association: associationKind, count: countKind } = recordKinds;
 
 const marksBits = 8;
+const marksMask = 255;
 /** The marks of a record, as bits. The lowest three bits count its uses, for eviction. */
 export const usesMask = 7;
 export const marks = {
@@ -27,18 +28,9 @@ export const marks = {
 /** The highest bit of a state says that `second` is the address of a block. */
 const hasBlock = 1 << 31;
 
-/** A record has `first`, `second` and its state side by side, so that one cache line of the processor nearly always has all. In bytes. */
-const secondAt = 8;
-const stateAt = 16;
-const rowBytes = 20;
-/** The table grows by chunks of 2 to the power of this many records, so it never copies more than one. */
-const chunkBits = bound(15, { small: 7 });
-const recordsPerChunk = 1 << chunkBits;
-const chunkMask = recordsPerChunk - 1;
 const recordsAtFirst = 64;
-/** The first chunk begins small, and grows by this factor. */
-const growth = 1.25;
-const noChunk = new DataView(new ArrayBuffer(0));
+/** The columns grow by a fifth, and by this many records at most. */
+const growth = { factor: 1.2, recordsMax: 65_536 };
 
 /** A part of the index that needs more slots is split. So building one again takes a few milliseconds, however many records there are. */
 const partSlotsMax = bound(32_768, { small: 16 });
@@ -51,10 +43,10 @@ const indexLoadAfterGrowth = { least: 0.54, spread: 0.08 };
 /** While records are expected, a part grows by up to this factor at once. */
 const reservedGrowthMax = 16;
 /** How many records an entry of the index can tell apart. The owner evicts before that many are in use. */
-export const recordNumbers = 2 ** 31 - 1;
+export const recordNumbers = 2 ** 30;
 const twoToMinus32 = 2 ** -32;
 
-/** The bytes of a record in its chunk, with its share of the index, of a queue, and of what growth leaves unused on average. */
+/** The bytes of a record in the columns, with its share of the index, of a queue, and of what growth leaves unused on average. */
 export const recordBytes = 32;
 
 /** A part of the index: a hash table with linear probing, in the order of the hashes. */
@@ -71,8 +63,8 @@ interface IndexPart {
 const noPart = newPart({ route: 0, depth: 0, slots: 1, records: 0 });
 
 /**
- * Small records in large buffers, found by an open-addressing index. An object and a Map entry for each would take six times the
- * memory, and the garbage collector would have to traverse them. A record is a number: its position in the table.
+ * Small records in columns of typed arrays, found by an open-addressing index. An object and a Map entry for each would take six times the
+ * memory, and the garbage collector would have to traverse them. A record is a number: its position in the columns.
  *
  * The meaning of `first` and `second` depends on the kind:
  * - entity: the id; the position of its value
@@ -83,7 +75,10 @@ const noPart = newPart({ route: 0, depth: 0, slots: 1, records: 0 });
  * A position of -1 means that there is no value.
  */
 export class RecordTable implements Addresses {
-  #chunks: DataView[] = [];
+  /** `first` and `second` of each record side by side, so that both are in one cache line of the processor. */
+  #keys: Float64Array = new Float64Array(2 * recordsAtFirst);
+  /** The code in the high bits, the marks in the low bits. */
+  #states: Int32Array = new Int32Array(recordsAtFirst);
   /** By the low bits of `routeOf`. A part with a lower depth is there several times (extendible hashing). */
   #directory = [newPart({ route: 0, depth: 0, slots: slotsAtFirst, records: 0 })];
   readonly #textOf: (position: number) => string;
@@ -112,50 +107,47 @@ export class RecordTable implements Addresses {
   }
 
   codeOf(record: number): number {
-    return codeIn(this.#stateOf(record));
+    return ((this.#states[record] ?? 0) & ~hasBlock) >> marksBits;
   }
 
   firstOf(record: number): number {
-    return this.#chunkOf(record).getFloat64(startOf(record), true);
+    return this.#keys[2 * record] ?? 0;
   }
 
   secondOf(record: number): number {
-    return this.#chunkOf(record).getFloat64(startOf(record) + secondAt, true);
+    return this.#keys[2 * record + 1] ?? 0;
   }
 
   /** The `to` of an association. */
   toOf(record: number): number {
-    return this.#stateOf(record) < 0 ? this.#endOf(record) : this.secondOf(record);
+    return (this.#states[record] ?? 0) < 0 ? this.#endOf(record) : this.secondOf(record);
   }
 
   marksOf(record: number): number {
-    return this.#chunks[record >> chunkBits]?.getUint8((record & chunkMask) * rowBytes + stateAt) ?? 0;
+    return (this.#states[record] ?? 0) & marksMask;
   }
 
   addressOf(record: number): number {
-    const chunk = this.#chunkOf(record);
-    const start = startOf(record);
-    return chunk.getInt32(start + stateAt, true) < 0 ? chunk.getFloat64(start + secondAt, true) : noAddress;
+    return (this.#states[record] ?? 0) < 0 ? (this.#keys[2 * record + 1] ?? 0) : noAddress;
   }
 
   /** Only for a unique key, which is found by its text instead. */
   setFirst(record: number, first: number): void {
-    this.#chunkOf(record).setFloat64(startOf(record), first, true);
+    this.#keys[2 * record] = first;
   }
 
   /** An association is found by it, so it may only get back its `to`. */
   setSecond(record: number, second: number): void {
-    this.#chunkOf(record).setFloat64(startOf(record) + secondAt, second, true);
+    this.#keys[2 * record + 1] = second;
   }
 
   setAddress(record: number, address: number): void {
-    const state = this.#stateOf(record);
-    this.#setState(record, address === noAddress ? state & ~hasBlock : state | hasBlock);
+    this.#states[record] = ((this.#states[record] ?? 0) & ~hasBlock) | (address === noAddress ? 0 : hasBlock);
     this.setSecond(record, address);
   }
 
   setMarks(record: number, marks: number): void {
-    this.#chunks[record >> chunkBits]?.setUint8((record & chunkMask) * rowBytes + stateAt, marks);
+    this.#states[record] = ((this.#states[record] ?? 0) & ~marksMask) | marks;
   }
 
   /** Finds an entity, a count or a list; with `second`, an association. -1: none. */
@@ -168,10 +160,7 @@ export class RecordTable implements Addresses {
       if (entry === 0) return -1;
       if (((entry ^ tag) & ~recordMask) !== 0) continue;
       const record = (entry & recordMask) - 1;
-      const chunk = this.#chunkOf(record);
-      const start = startOf(record);
-      if (chunk.getFloat64(start, true) !== first) continue;
-      if (codeIn(chunk.getInt32(start + stateAt, true)) !== code) continue;
+      if (this.#keys[2 * record] !== first || this.codeOf(record) !== code) continue;
       if (second === 0 || this.toOf(record) === second) return record;
     }
   }
@@ -193,7 +182,7 @@ export class RecordTable implements Addresses {
   /** Adds a record, which can be found from now on. There must not be one with the same key. */
   add(code: number, first: number, second: number): number {
     const record = this.#take();
-    this.#setState(record, code << marksBits);
+    this.#states[record] = code << marksBits;
     this.setFirst(record, first);
     this.setSecond(record, second);
     const hash = this.#indexHash(record);
@@ -239,7 +228,6 @@ export class RecordTable implements Addresses {
       for (const entry of slots) if (entry !== 0) yield (entry & recordMask) - 1;
   }
 
-  /** The chunks stay, since the cache is usually filled again. */
   clear(): void {
     this.#used = 0;
     this.#free = -1;
@@ -249,24 +237,10 @@ export class RecordTable implements Addresses {
   }
 
   #indexHash(record: number): number {
-    const chunk = this.#chunkOf(record);
-    const start = startOf(record);
-    const code = codeIn(chunk.getInt32(start + stateAt, true));
+    const code = this.codeOf(record);
     const kind = code & kindMask;
     if (kind === uniqueKind) return hashOfText(code, this.#textOf(this.secondOf(record)));
-    return hashOf(code, chunk.getFloat64(start, true), kind === associationKind ? this.toOf(record) : 0);
-  }
-
-  #chunkOf(record: number): DataView {
-    return this.#chunks[record >> chunkBits] ?? noChunk;
-  }
-
-  #stateOf(record: number): number {
-    return this.#chunkOf(record).getInt32(startOf(record) + stateAt, true);
-  }
-
-  #setState(record: number, state: number): void {
-    this.#chunkOf(record).setInt32(startOf(record) + stateAt, state, true);
+    return hashOf(code, this.firstOf(record), kind === associationKind ? this.toOf(record) : 0);
   }
 
   #take(): number {
@@ -277,16 +251,16 @@ export class RecordTable implements Addresses {
     }
     const record = this.#used;
     assert(record < recordNumbers, 'all record numbers are in use');
-    const chunk = this.#chunkOf(record);
-    if (startOf(record) === chunk.byteLength) {
-      const records = Math.min(recordsPerChunk, Math.max(recordsAtFirst, Math.ceil(record * growth)));
-      const length = (records * rowBytes) / wordBytes;
-      const words = record < recordsPerChunk ? new Int32Array(length) : takeFromRegion(length);
-      words.set(new Int32Array(chunk.buffer));
-      this.#chunks[record >> chunkBits] = new DataView(words.buffer, words.byteOffset, words.byteLength);
-    }
+    if (record === this.#states.length)
+      this.#grow(Math.ceil(Math.min(record * growth.factor, record + growth.recordsMax, recordNumbers)));
     this.#used += 1;
     return record;
+  }
+
+  #grow(records: number): void {
+    const sizes = (bytesEach: number) => ({ bytes: records * bytesEach, bytesMax: recordNumbers * bytesEach });
+    this.#states = new Int32Array(grown(this.#states.buffer, sizes(Int32Array.BYTES_PER_ELEMENT)), 0, records);
+    this.#keys = new Float64Array(grown(this.#keys.buffer, sizes(2 * Float64Array.BYTES_PER_ELEMENT)), 0, 2 * records);
   }
 
   #partOf(hash: number): IndexPart {
@@ -341,7 +315,7 @@ export class RecordTable implements Addresses {
 /** `records`: how many the whole table has. The entries can tell at least twice as many apart, and the bits that this leaves are for the tag. */
 function newPart(options: { route: number; depth: number; slots: number; records: number }): IndexPart {
   const { route, depth, slots, records } = options;
-  const recordMask = Math.min(recordNumbers, 2 ** Math.ceil(Math.log2(2 * records + 2)) - 1) | 0;
+  const recordMask = (Math.min(2 * recordNumbers, 2 ** Math.ceil(Math.log2(2 * records + 2))) - 1) | 0;
   return { slots: new Int32Array(slots), recordMask, route, depth, size: 0 };
 }
 
@@ -358,15 +332,6 @@ function insert(part: IndexPart, record: number, hash: number): void {
   while (slots[slot] !== 0) slot = slot + 1 === slots.length ? 0 : slot + 1;
   slots[slot] = (tagOf(hash) & ~recordMask) | (record + 1);
   part.size += 1;
-}
-
-/** Where a record begins in its chunk, in bytes. */
-function startOf(record: number): number {
-  return (record & chunkMask) * rowBytes;
-}
-
-function codeIn(state: number): number {
-  return (state & ~hasBlock) >> marksBits;
 }
 
 export function codeOf(kind: number, typeNumber: number): number {

@@ -7,6 +7,7 @@
 
 /** A process may have about 65,000 mappings. A region takes memory only where it has been written. */
 const regionBytes = 16 * 2 ** 20;
+const copiedBytesMax = 2 ** 19;
 
 /** A region is given back when none of its pieces is in use. Until then it keeps them all alive, so that weak references to spare ones hold. */
 const piecesOf = new WeakMap<SharedArrayBuffer, Int32Array[]>();
@@ -27,6 +28,26 @@ export function takeFromRegion(words: number): Int32Array {
   end += bytes;
   takenBytes += bytes;
   return piece;
+}
+
+/**
+ * A longer buffer with the same content. A small one is copied. A large one has a region of its own, which reserves addresses for `bytesMax` and
+ * grows in place. Give its views a length: one that follows the buffer's is slower.
+ */
+export function grown(
+  buffer: ArrayBufferLike,
+  { bytes, bytesMax }: Record<'bytes' | 'bytesMax', number>,
+): ArrayBufferLike {
+  if (buffer instanceof SharedArrayBuffer) {
+    takenBytes += bytes - buffer.byteLength;
+    buffer.grow(bytes);
+    return buffer;
+  }
+  const isSmall = bytes <= copiedBytesMax;
+  const larger = isSmall ? new ArrayBuffer(bytes) : new SharedArrayBuffer(bytes, { maxByteLength: bytesMax });
+  if (!isSmall) takenBytes += bytes;
+  new Uint8Array(larger).set(new Uint8Array(buffer));
+  return larger;
 }
 
 /** All that this thread has taken so far. `process.memoryUsage()` has it only in `rss`. */
