@@ -151,5 +151,7 @@ const useStreamHeaders: YogaPlugin = {
     if (isInParts) headers.set('content-type', `${type}; deferSpec=20220824`);
     // nginx would otherwise collect the parts before it passes them on.
     if (isInParts || type.startsWith(eventStream)) headers.set('x-accel-buffering', 'no');
+    // Yoga's `keep-alive` would replace the `close` of a gateway that leaves or stops.
+    headers.delete('connection');
   },
 };

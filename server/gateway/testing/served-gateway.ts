@@ -106,6 +106,7 @@ export async function serveGateway(
         headers: { 'content-type': 'application/json', ...headers },
         body: JSON.stringify({ query, ...more }),
       }),
+    leave: () => gateway.leave(() => false),
     close: () => gateway.close(),
   };
 }
