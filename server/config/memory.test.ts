@@ -72,6 +72,11 @@ test('from 4 GiB on, a graph of a third of the memory fits, with indexes of 44 %
   );
 });
 
+test.each([512 * mebibyte, 1e9])('a node with %d bytes starts no gateway thread, unless that is set', (memoryBytes) => {
+  expect(planMemory({ cores: 8, memoryBytes }, {}).gatewayThreads).toBe(0);
+  expect(planMemory({ cores: 8, memoryBytes }, { gatewayThreads: 1 }).gatewayThreads).toBe(1);
+});
+
 test('from 1 GiB on, four cores get two threads, and full caches, requests and threads fit into the memory', () => {
   fc.assert(
     fc.property(machinesFrom(30), fc.nat(), (machine, draw) => {

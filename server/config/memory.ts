@@ -15,6 +15,8 @@ const allCaches = { share: 1 / 2, ofSmallNode: 2 / 3, afterBytes: 1_024 * mebiby
 const base = { share: 1 / 8, bytesMin: limitSettings.cacheBytesMax.fallback, bytesMax: 2_048 * mebibyte };
 /** The share for the caches of the gateway threads at their base size. */
 const threadCachesShare = 1 / 4;
+/** A node with less memory has no room for a second heap and a second cache. */
+const threadsFromBytes = 1_024 * mebibyte;
 /** The share for requests and their answers. A small node takes a larger one, up to the bytes that 1,000 live pages need. */
 const inFlightShare = { usual: 1 / 8, ofSmallNode: 1 / 3, smallNodeBytesMax: 128 * mebibyte };
 /** The bounds of that in each thread. The least has room for the largest document. */
@@ -63,8 +65,9 @@ function baseBytesFor(memoryBytes: number, gatewayThreads: number): number {
  * garbage collection. With fewer than four, threads would only take time from each other.
  */
 function gatewayThreadsFor({ cores, memoryBytes }: MachineShare, cacheBytes: number): number {
+  if (cores < 4 || memoryBytes < threadsFromBytes) return 0;
   const inMemory = (memoryBytes * threadCachesShare) / Math.max(base.bytesMin, cacheBytes);
-  return cores < 4 ? 0 : Math.floor(Math.min(limitSettings.gatewayThreads.fallback, cores - 2, inMemory));
+  return Math.floor(Math.min(limitSettings.gatewayThreads.fallback, cores - 2, inMemory));
 }
 
 /** The size of each cache once the node has only so many gateway threads. The thread of the consensus has a cache too. */
