@@ -106,6 +106,8 @@ export interface ReadSession extends CachedEnds {
   holdsAll(type: EntityType): boolean;
   /** Whether the cache is too small for the graph. */
   readonly evicts?: boolean;
+  /** Whether such a cache would miss this association. This may only decide how something is found. */
+  lacksEdge?(from: EntityId, type: AssociationType, to: EntityId): boolean;
   /** False or absent: `cachedCount` never answers. */
   readonly hasCachedCounts?: boolean;
   /** The length of a list if it is cached, and lists may be answered from memory. It is no look-up, and the same caution applies. */

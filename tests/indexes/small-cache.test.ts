@@ -5,6 +5,7 @@ import { StoreReads } from '#server/cluster/leader/store-reads.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { isAbsent } from '#server/graph/cache-key.ts';
+import { waitFor } from '#tests/support/wait.ts';
 import { createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
@@ -14,8 +15,9 @@ type Person @entity(key: "handle", plural: "people") @subject @access(read: ["ev
   followers: [Person!]! @association(of: "following")
   blocked: [Person!]!
   posts: [Post!]! @association(of: "author")
+  liked: [Post!]! @association(of: "likedBy")
 }
-type Post @entity @access(read: ["author", "author.followers"]) @access(read: ["everybody"], where: { isPublic: { eq: true } }) {
+type Post @entity @access(read: ["author", "author.followers", "likedBy"]) @access(read: ["everybody"], where: { isPublic: { eq: true } }) {
   text: String!
   number: Int!
   isPublic: Boolean! @index
@@ -35,6 +37,12 @@ const profile = `query ($handle: String!) { person(handle: $handle) {
 const visits =
   '{ visitsAggregate { groups(by: [post], orderBy: { count: DESC }, first: 2) { count keys { post { number } } } } }';
 
+interface Post {
+  readonly id: string;
+  readonly number: number;
+  readonly isPublic: boolean;
+}
+
 const [people, posts] = [150, 6_000];
 
 async function filledGraph(cacheSize: string): Promise<Graph> {
@@ -53,6 +61,11 @@ async function filledGraph(cacheSize: string): Promise<Graph> {
   const early = await createIn(graph, 50, create);
   await createIn(graph, 200, (nth) => ({ createVisit: { post: early[Math.floor(Math.sqrt(nth))] } }));
   await createIn(graph, posts - early.length, (nth) => create(early.length + nth));
+  // Until then, the entries of the log in memory answer for what was evicted.
+  await waitFor('the database', async () => {
+    const health = (await (await fetch(`${graph.url}/health/ready`)).json()) as Record<string, unknown>;
+    return Number(health['materializedIndex']) >= Number(health['commitIndex']);
+  });
   return graph;
 }
 
@@ -83,4 +96,20 @@ test('pages of a graph that has outgrown its cache load what they show, and a sm
     .poll(() => small.execute(`${visits} # ${read.mock.calls.length}`))
     .toMatchObject({ data, extensions: { instaface: { databaseFetches: 0 } } });
   expect(begin.mock.calls.map(([{ scope, shape }]) => `${scope.kind} ${shape.type}`)).toContain('type Visit');
+});
+
+test('a rule finds an association that a full cache lacks from its other end', async () => {
+  await using small = await filledGraph('1 MiB');
+  const liked = '{ person(handle: "p0") { liked(first: 100) { nodes { id number isPublic } } } }';
+  const { person } = await small.query<{ person: { liked: { nodes: Post[] } } }>(liked);
+  // Neither p0 nor p6 follows the author of such a post.
+  const isOnlyForLikers = (post: Post) => !post.isPublic && post.number % 3 === 2;
+  const { id, number } = person.liked.nodes.findLast(isOnlyForLikers) ?? expect.unreachable();
+  using read = vi.spyOn(StoreReads.prototype, 'read');
+  const seenBy = (subject: string) =>
+    small.execute('query ($id: ID!) { post(id: $id) { number } }', { id }, { subject });
+  expect((await seenBy('p0')).data).toEqual({ post: { number } });
+  expect((await seenBy('p6')).data).toEqual({ post: null });
+  const loaded = read.mock.calls.flatMap(([{ keys }]) => keys);
+  expect(loaded).not.toContainEqual(expect.objectContaining({ type: 'Post.likedBy' }));
 });

@@ -305,6 +305,10 @@ export class NodeReadSession implements ReadSession {
     return this.#options.cache.hasBeenFull;
   }
 
+  lacksEdge(from: EntityId, type: AssociationType, to: EntityId): boolean {
+    return this.evicts && this.#pinned.association(from, type, to) === undefined;
+  }
+
   get hasCachedCounts(): boolean {
     return this.#options.indexes.isOff !== true;
   }

@@ -420,6 +420,24 @@ export class Reader {
     return this.#session?.holdsAll(type) === true;
   }
 
+  /**
+   * Whether an association exists, if a full cache lacks it and has its inverse. Otherwise undefined. `inverseOf` must name
+   * only an inverse that every association of the type has.
+   */
+  existsByInverse(
+    from: EntityId,
+    type: AssociationType,
+    to: EntityId,
+    inverseOf: (type: AssociationType) => AssociationType | null,
+  ): boolean | undefined {
+    const session = this.#session;
+    if (session?.lacksEdge?.(from, type, to) !== true || this.#cachedEnds === null) return undefined;
+    const inverse = inverseOf(type);
+    if (inverse === null || session.lacksEdge(to, inverse, from)) return undefined;
+    const edge = this.storedAssociation(to, inverse, from);
+    return isPromise(edge) ? undefined : edge !== null;
+  }
+
   /** See `ReadSession`. It is not known during a large deletion. */
   cachedCount(from: EntityId, type: AssociationType): number | undefined {
     return this.#isPlain ? this.#session?.cachedCount(from, type) : undefined;

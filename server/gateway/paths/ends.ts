@@ -110,11 +110,7 @@ export class Ends {
     const inverse =
       owners.ids.length === 1 || length > growth * edgesPerLookup * owners.ids.length ? null : reader.inverseOf(step);
     if (inverse === null) {
-      const edges = reader.work.map(
-        owners.ids,
-        (from) => reader.unfiltered.association(from, step.type, end),
-        quickItems,
-      );
+      const edges = reader.work.map(owners.ids, (from) => reader.edge(from, step, end), quickItems);
       return andThen(edges, (all) =>
         all.flatMap((edge, nth) => (edge === null || edge.time < since ? [] : entryOf(edge, waysOfList(lists, nth)))),
       );

@@ -225,9 +225,7 @@ class PathEnds {
     if (owners === null) throw this.#tooMany(length);
     const { context } = this.#reader;
     const edgeOf = (from: EntityId) =>
-      context.wasList(step.type)
-        ? context.onlyEdge(from, step.type, unfiltered)
-        : unfiltered.association(from, step.type, id);
+      context.wasList(step.type) ? context.onlyEdge(from, step.type, unfiltered) : this.#reader.edge(from, step, id);
     return yield* this.#some([...owners], (from) => andThen(edgeOf(from), (edge) => edge?.to === id));
   }
 

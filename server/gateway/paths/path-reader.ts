@@ -1,6 +1,7 @@
 /** The look-ups that all streams of one list share. */
 import { bound } from '#server/graph/bound.ts';
 import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
+import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
 import { growth } from '../context/edges-after.ts';
@@ -8,6 +9,7 @@ import type { LongWork } from '../context/long-work.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
+import { inverseOf } from '../rules/client-sets.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import type { Position } from './entries.ts';
 import { StepConditions } from './seen-conditions.ts';
@@ -72,6 +74,15 @@ export class PathReader {
     if (ends.ids.length >= edgesPerLookup) this.unfiltered.charge(Math.floor(ends.ids.length / edgesPerLookup));
     return ends;
   }
+
+  /** A stored association. A full cache that lacks it often knows from the other end that it does not exist. */
+  edge(from: EntityId, step: AssociationStep, to: EntityId): MaybePromise<Association | null> {
+    const exists = this.unfiltered.existsByInverse(from, step.type, to, this.#mirrorOf);
+    return exists === false ? null : this.unfiltered.association(from, step.type, to);
+  }
+
+  readonly #mirrorOf = (type: AssociationType): AssociationType | null =>
+    inverseOf(type, { declarations: this.context.declarations, history: this.context });
 
   /** The type of the edges back. Associations from before a change of the schema may lack these, or have several. */
   inverseOf({ type }: AssociationStep): AssociationType | null {

@@ -279,7 +279,7 @@ export class ListField {
     if (to !== this.#parameters.get(clientParameter)?.[0]) return undefined;
     const context = this.#context;
     this.#sets ??= ClientSets.of(to, { reader: context.unfiltered, declarations: context.inForce, history: context });
-    return inMemory(this.#sets.loadLeadingTo(type))?.has(from);
+    return inMemory(this.#sets.loadHasEdge(from, type));
   }
 
   /** The same for a visible one. Conditions only reach visible entities, so it begins at one. */

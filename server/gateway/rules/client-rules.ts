@@ -38,7 +38,7 @@ export class ClientRules {
     this.#scanned = new ScannedReader(options.reader, options.declarations, {
       parameters: this.#parameters,
       knownEdge: (from, type, to) =>
-        to === situation.subject ? (this.#sets ??= ClientSets.of(to, options)).leadingTo(type)?.has(from) : undefined,
+        to === situation.subject ? (this.#sets ??= ClientSets.of(to, options)).hasEdge(from, type) : undefined,
     });
     if (situation.subject !== null) this.#parameters.set(clientParameter, [situation.subject]);
   }

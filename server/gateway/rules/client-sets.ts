@@ -2,7 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { ListEnds } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { RuleReader } from './scanned-reader.ts';
 import type { SchemaHistory } from './schema-history.ts';
 
@@ -29,6 +29,7 @@ export class ClientSets {
   readonly #client: EntityId;
   /** A number: this many single associations were looked up instead. */
   readonly #sets = new Map<AssociationType, ReadonlySet<EntityId> | number>();
+  readonly #inverseOf = (type: AssociationType) => inverseOf(type, this.#options);
 
   /** Rules and conditions get the same sets if they have the same reader. */
   static of(client: EntityId, options: ClientSetsOptions): ClientSets {
@@ -45,8 +46,24 @@ export class ClientSets {
     this.#options = options;
   }
 
+  /** Whether a stored association leads from the entity to the client. Undefined: look it up. */
+  hasEdge(from: EntityId, type: AssociationType): boolean | undefined {
+    return this.#leadingTo(type)?.has(from) ?? this.#byInverse(from, type);
+  }
+
+  /** As `hasEdge`, for a caller that can wait and has many entities to check. It loads the client's list. */
+  loadHasEdge(from: EntityId, type: AssociationType): MaybePromise<boolean | undefined> {
+    const set = this.#loadLeadingTo(type);
+    if (isPromise(set)) return andThen(set, (loaded) => loaded?.has(from));
+    return set?.has(from) ?? this.#byInverse(from, type);
+  }
+
+  #byInverse(from: EntityId, type: AssociationType): boolean | undefined {
+    return this.#options.reader.existsByInverse?.(from, type, this.#client, this.#inverseOf);
+  }
+
   /** Null: the client's list is not cached, is not worth reading, or not yet. */
-  leadingTo(type: AssociationType): ReadonlySet<EntityId> | null {
+  #leadingTo(type: AssociationType): ReadonlySet<EntityId> | null {
     const known = this.#sets.get(type) ?? 0;
     if (typeof known !== 'number') return known;
     this.#sets.set(type, known + 1);
@@ -56,11 +73,10 @@ export class ClientSets {
     return this.#keep(type, this.#options.reader.endsIfCached?.(this.#client, inverse, length));
   }
 
-  /** As `leadingTo`, for a caller that can wait and has many entities to check. It loads the client's list. */
-  loadLeadingTo(type: AssociationType): MaybePromise<ReadonlySet<EntityId> | null> {
+  #loadLeadingTo(type: AssociationType): MaybePromise<ReadonlySet<EntityId> | null> {
     const known = this.#sets.get(type);
     const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
-    const [set, inverse] = [this.leadingTo(type), length === undefined ? null : inverseOf(type, this.#options)];
+    const [set, inverse] = [this.#leadingTo(type), length === undefined ? null : inverseOf(type, this.#options)];
     if (set !== null || length === undefined || inverse === null) return set;
     return andThen(this.#options.reader.ends(this.#client, inverse, length), (ends) => this.#keep(type, ends));
   }
@@ -74,7 +90,10 @@ export class ClientSets {
 }
 
 /** The inverse, if it finds all entities that lead to the client, and none of other types. */
-export function inverseOf(type: AssociationType, { declarations, history }: ClientSetsOptions): AssociationType | null {
+export function inverseOf(
+  type: AssociationType,
+  { declarations, history }: Omit<ClientSetsOptions, 'reader'>,
+): AssociationType | null {
   const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
   const isMirrored = inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
   return isMirrored && declarations.entities.has(fromType) ? inverse : null;

@@ -21,7 +21,7 @@ export type UnfilteredReader = GraphReader &
   MemoReader &
   Pick<Reader, 'work' | 'charge' | 'queryIfIndexed' | 'holdsAll' | 'cachedCount' | 'isDeleting'> &
   Pick<Reader, 'ends' | 'newest'> &
-  Partial<Pick<Reader, 'prepared' | 'endsIfCached'>>;
+  Partial<Pick<Reader, 'prepared' | 'endsIfCached' | 'existsByInverse'>>;
 
 /** The part of it by which rules are decided. */
 export interface RuleReader extends Omit<
