@@ -29,7 +29,7 @@ import type {
 } from './node-service.ts';
 import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
 import { cacheWarning } from './telemetry/cache-warning.ts';
-import { isIndexesRequest } from './protocol/index-protocol.ts';
+import { isIndexesRequest, isRowsRequest, type RowsAnswer, type RowsRequest } from './protocol/index-protocol.ts';
 import { isProbeRequest } from './protocol/monitor-protocol.ts';
 import { isTransferRequest } from './protocol/transfer-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
@@ -332,6 +332,15 @@ export class InstafaceNode implements NodeService {
     return (await Promise.all(answers)).flat();
   }
 
+  /** From the first of those read views that has the index. */
+  async #indexRows(request: RowsRequest): Promise<RowsAnswer | null> {
+    for (const { readView } of this.#feeds.values()) {
+      const answer = await readView.indexRows(request).catch(() => null);
+      if (answer !== null) return answer;
+    }
+    return this.#parts.readView.copies.answer(request);
+  }
+
   /** For this node's report, which is built every second. So it is also the time to log warnings that no other part logs. */
   #problems(): readonly string[] {
     const { clock, log } = this.#options;
@@ -412,6 +421,7 @@ export class InstafaceNode implements NodeService {
   #onRequest(channel: Channel, from: NodeId, payload: Payload): Promise<Payload> {
     const { databaseHandOver, fillAnswers, operator, relay, readView, transfers } = this.#parts;
     if (channel === 'forward') return readView.forwarder.answer(from, payload);
+    if (channel === 'fill' && isRowsRequest(payload)) return this.#indexRows(payload);
     if (channel === 'fill') return isTransferRequest(payload) ? transfers.answer(payload) : fillAnswers.answer(payload);
     if (isBootstrapRequest(payload)) return this.#answerBootstrap(from, payload);
     if (isProbeRequest(payload)) return databaseHandOver.answer();

@@ -55,7 +55,7 @@ export class IndexedNode {
   });
   readonly #unwritten: AppliedEntry[] = [];
   #lastRead: Promise<unknown> = this.#store.open().then(() => this.#store.claim(claimOf(1)));
-  readonly #builds: IndexBuilds;
+  readonly builds: IndexBuilds;
   readonly #isOff: boolean;
   readonly #fills: IndexBuildsOptions['fills'] = {
     query: async (queries, { min }) =>
@@ -77,7 +77,7 @@ export class IndexedNode {
     const cache = (this.cache = new GraphCache({ bytesMax, horizon: zero }));
     if (isWhole) cache.coverage.track(zero);
     cache.coverage.coverAll();
-    this.#builds = new IndexBuilds({ cache, clock: this.#clock, progress: this.#progress, fills: this.#fills, log });
+    this.builds = new IndexBuilds({ cache, clock: this.#clock, progress: this.#progress, fills: this.#fills, log });
     onTestFinished(() => this.#lastRead.then(() => this.#store.close()));
   }
 
@@ -118,7 +118,7 @@ export class IndexedNode {
   async buildAgain(): Promise<void> {
     const all = [...this.cache.indexes.all()];
     for (const index of all) this.cache.indexes.drop(index);
-    await this.#builds.build(all.map(({ definition }) => definition));
+    await this.builds.build(all.map(({ definition }) => definition));
   }
 
   /** How many applied entries the database lacks. */
@@ -140,7 +140,7 @@ export class IndexedNode {
   session({
     clock = this.#clock,
     deadline = Infinity,
-    request = this.#builds.request.bind(this.#builds),
+    request = this.builds.request.bind(this.builds),
   } = {}): NodeReadSession {
     const { cache, touched } = this;
     const isWhole = (type: string): boolean => cache.coverage.coversType(type);

@@ -2,6 +2,7 @@
 // back the pages of preloading.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { IndexBuilds } from '#server/cluster/read-view/index-builds.ts';
+import { IndexCopies } from '#server/cluster/read-view/index-copies.ts';
 import { TransferSender } from '#server/cluster/read-view/transfers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
@@ -75,4 +76,20 @@ test('a cluster that starts as a whole builds the indexes of its searches before
   await waitFor('warm nodes', () => nodes.every((node) => node.report().isWarm), waitMsMax);
   expect(requested.mock.calls.flat(2).map(({ shape }) => shape.recipe)).toContainEqual({ kind: 'words', type: 'User' });
   for (const node of nodes) expect(node.cacheStats()).toMatchObject({ loading: 0, whole: 1 });
+});
+
+test('a restarted node copies the indexes of its searches', async () => {
+  const cluster = await InProcessCluster.startSteady();
+  onTestFinished(() => cluster.close());
+  await waitFor('warm nodes', () => cluster.running.every((node) => node.report().isWarm), waitMsMax);
+  const leader = await cluster.leader();
+  const [follower = ''] = cluster.ids.filter((id) => id !== leader.nodeId);
+  await cluster.stopNode(follower);
+  using built = vi.spyOn(IndexBuilds.prototype, 'build');
+  using answered = vi.spyOn(IndexCopies.prototype, 'answer');
+  const node = await cluster.startNode(follower);
+  await waitFor('a warm node', () => node.report().isWarm, waitMsMax);
+  expect(answered.mock.calls.map(([{ name }]) => name)).toContain('User words, type ');
+  expect(built.mock.calls.flat(2).map(({ shape }) => shape.name)).not.toContain('User words');
+  expect(node.cacheStats().indexBytes).toBeGreaterThan(0);
 });

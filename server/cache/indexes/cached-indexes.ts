@@ -85,7 +85,7 @@ export class CachedIndexes {
   }
 
   /** The index with this name, also while it is being built. */
-  named({ name }: IndexDefinition): OrderedIndex | undefined {
+  named({ name }: Pick<IndexDefinition, 'name'>): OrderedIndex | undefined {
     return this.#byName.get(name);
   }
 

@@ -204,6 +204,11 @@ export class OrderedIndex {
     return this.#rows.within(range, onChunk, walk);
   }
 
+  /** The rows after this one, or all. They must not change meanwhile. */
+  rowsAfter(row: Row | null): Iterable<Row> {
+    return this.#rows.within({ from: row ?? this.#known.from, to: this.#known.to });
+  }
+
   /** See `SortedRows`. The caller notes `dependencyOnMark` for the words that it looks for. */
   firstKeyFrom(key: string): string | undefined {
     return this.#rows.firstKeyFrom(key);

@@ -19,7 +19,7 @@ export const hungMs = 10_000;
 
 export interface ReadViewFeedOptions extends Pick<MemberCalls, 'wantedIndexes' | 'onWarmUp'> {
   /** The read view in the other thread. */
-  readonly readView: Omit<ReadViewCalls, 'usedIndexes'>;
+  readonly readView: Omit<ReadViewCalls, 'usedIndexes' | 'indexRows'>;
   /** Its name, as the leader sees it. */
   readonly name: NodeId;
   readonly raft: Pick<RaftNode, 'status' | 'readIndex' | 'entries'>;

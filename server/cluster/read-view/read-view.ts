@@ -16,12 +16,14 @@ import { Applier, isReadByParts, type OnEntry } from './applier.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
 import { IndexBuilds } from './index-builds.ts';
+import { IndexCopies } from './index-copies.ts';
 import type { CurrentIndexes, NodeIndexes } from './memory-queries.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
 import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
 import { TouchWatch } from './touch-watch.ts';
+import { sendersFor } from './transfers.ts';
 import { WarmUp, type WarmUpOptions, type WarmUpProgress } from './warm-up.ts';
 
 /** What a read view asks the member beside it while that member leads. Any other leader is asked over the links. */
@@ -80,6 +82,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly reads: ReadGate;
   readonly schema: SchemaWatch;
   readonly indexes: CurrentIndexes;
+  readonly copies: IndexCopies;
   readonly forwarder: MutationForwarder;
   readonly traced: TracedCommands;
   readonly #options: ReadViewOptions;
@@ -137,6 +140,8 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle });
     this.fills = fills;
     this.#builds = new IndexBuilds({ ...core, fills });
+    const senders = (): readonly NodeId[] => sendersFor({ links, nodeId, raftStatus });
+    this.copies = new IndexCopies({ ...core, links, builds: this.#builds, senders });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.schema = new SchemaWatch({
       ...core,
@@ -147,7 +152,10 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     });
     this.indexes = {
       ...this.#nodeIndexes(),
-      builds: this.#builds,
+      builds: {
+        request: (...missed) => this.copies.request(...missed),
+        build: (definitions) => this.#builds.build(definitions),
+      },
       versionOf: (dependencies) => touched.lastTouch(dependencies),
       storedSchema: this.storedSchema,
     };
@@ -225,7 +233,12 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   buildIndexes(): void {
     if (this.#preloader === null) return;
     this.#warmUp?.stop();
-    this.#warmUp = new WarmUp({ ...this.#options, preloader: this.#preloader, builds: this.#builds });
+    this.#warmUp = new WarmUp({
+      ...this.#options,
+      preloader: this.#preloader,
+      builds: this.#builds,
+      copies: this.copies,
+    });
   }
 
   /** Nobody waits for this cache to become warm any more. */
@@ -276,7 +289,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     return {
       declarations,
       indexes: cache.indexes,
-      builds: this.#builds,
+      builds: this.copies,
       isWhole: (type) => cache.coverage.coversType(type),
       countOfType: (type) => cache.countOfType(type),
       wasList: this.wasList,

@@ -8,6 +8,7 @@ import { indexHeapBytesOfThread } from '#server/config/memory.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { withDeadline, type Clock } from '../clock.ts';
 import type { ClusterEventsOptions, ClusterState, FeedEvent, NodeHealth, NodeService } from '../node-service.ts';
+import type { RowsAnswer, RowsRequest } from '../protocol/index-protocol.ts';
 import { CommittedBefore, nodeRoleOf } from '../raft-status.ts';
 import type { LinksToLeader } from './fills.ts';
 import { ReadView, type LeaderBeside, type ReadViewOptions } from './read-view.ts';
@@ -47,6 +48,7 @@ export interface ReadViewCalls {
   /** Resolves to the last entry that the read view has applied. `isNews`: more has changed than the time. */
   onView(view: MemberView, isNews: boolean): Promise<LogIndex>;
   usedIndexes(countMax: number): Promise<readonly UsedIndexes[]>;
+  indexRows(request: RowsRequest): Promise<RowsAnswer | null>;
 }
 
 export interface ReadViewStart {
@@ -200,6 +202,7 @@ class RemoteMember {
         return Promise.resolve(readView.progress.applied);
       },
       usedIndexes: (countMax) => Promise.resolve(readView.usedIndexes(countMax)),
+      indexRows: (request) => readView.copies.answer(request),
     };
   }
 

@@ -62,6 +62,14 @@ export interface ReceiverOptions extends Pick<NodeCore, 'cache' | 'clock' | 'log
   readonly rest: (beganMs: number) => Promise<void>;
 }
 
+/** The nodes that a starting cache asks. A thread asks its own member first. The leader comes last, since it has the most to do. */
+export function sendersFor(options: Pick<ReceiverOptions, 'links' | 'nodeId' | 'raftStatus'>): readonly NodeId[] {
+  const { links, nodeId, raftStatus } = options;
+  const rankOf = (node: NodeId): number => (node === nodeId ? 0 : node === raftStatus.now.leader ? 2 : 1);
+  const reached = links.states().flatMap(({ cut, open, to }) => (open && !cut ? [to] : []));
+  return reached.sort((left, right) => rankOf(left) - rankOf(right));
+}
+
 /** Fills a cache that tracks the log from a whole one. */
 export class TransferReceiver {
   readonly #options: ReceiverOptions;
@@ -79,7 +87,7 @@ export class TransferReceiver {
     const endMs = clock.monotonicMs() + loadingMsMax;
     for (let round = 0; clock.monotonicMs() < endMs; round++) {
       let isAwaited = false;
-      for (const node of this.#senders()) {
+      for (const node of sendersFor(this.#options)) {
         const answer = await this.#ask(node, null);
         if (answer.kind === 'offer' && (await this.#copy(node, answer))) return node;
         isAwaited = answer.kind === 'refusal' && answer.isLoading && [nodeId, raftStatus.now.leader].includes(node);
@@ -89,14 +97,6 @@ export class TransferReceiver {
       await raftStatus.changedWithin(growingPauseMs(round, pauses), signal);
     }
     return null;
-  }
-
-  /** A thread asks its own member first. The leader comes last, since it has the most to do. */
-  #senders(): readonly NodeId[] {
-    const { links, nodeId, raftStatus } = this.#options;
-    const rankOf = (node: NodeId): number => (node === nodeId ? 0 : node === raftStatus.now.leader ? 2 : 1);
-    const reached = links.states().flatMap(({ cut, open, to }) => (open && !cut ? [to] : []));
-    return reached.sort((left, right) => rankOf(left) - rankOf(right));
   }
 
   /** Resolves to false if the transfer breaks off. The values that have arrived stay. */

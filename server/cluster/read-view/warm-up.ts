@@ -2,11 +2,13 @@ import { defineIndex, type IndexDefinition, type IndexScope } from '#server/cach
 import { shapeOf, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import type { NodeCore } from '../node-core.ts';
 import { sourceOf, type IndexBuilds } from './index-builds.ts';
+import type { IndexCopies } from './index-copies.ts';
 import type { Preloader } from './preloader.ts';
 
 export interface WarmUpOptions extends Pick<NodeCore, 'cache' | 'declarations' | 'log'> {
   readonly preloader: Pick<Preloader, 'loaded' | 'isStalled'>;
   readonly builds: Pick<IndexBuilds, 'build'>;
+  readonly copies: Pick<IndexCopies, 'copy'>;
   /** The indexes that queries will probably need. */
   readonly wantedIndexes: () => Promise<readonly UsedIndexes[]>;
   readonly onWarm: () => void;
@@ -22,7 +24,7 @@ export interface WarmUpProgress {
 /** Indexes are built ahead until they take this share of their memory. Further ones might evict the first. */
 const filledShare = 0.9;
 
-/** Makes a cache _warm_: waits until it is preloaded, and then builds the indexes that queries will need. */
+/** Makes a cache _warm_: waits until it is preloaded, and then copies or builds the indexes that queries will need. */
 export class WarmUp {
   readonly #options: WarmUpOptions;
   /** How many indexes are built. Null if the graph is still being loaded. */
@@ -62,14 +64,18 @@ export class WarmUp {
   }
 
   async #buildIndexes(): Promise<void> {
-    const { builds, cache, wantedIndexes } = this.#options;
+    const { builds, cache, copies, wantedIndexes } = this.#options;
     const { indexes } = cache;
     const wanted = this.#definitionsOf(await wantedIndexes());
-    this.#indexes = { built: 0, wanted: wanted.length };
-    for (const definitions of Map.groupBy(wanted, sourceOf).values()) {
-      if (this.#isStopped || indexes.filledShare > filledShare) return;
+    const progress = (this.#indexes = { built: 0, wanted: wanted.length });
+    const isWanted = (): boolean => !this.#isStopped && indexes.filledShare <= filledShare;
+    if (isWanted()) await copies.copy(wanted, { isWanted, onCopied: () => (progress.built += 1) });
+    const left = wanted.filter((definition) => indexes.find(definition)?.lacksTexts !== false);
+    progress.built = wanted.length - left.length;
+    for (const definitions of Map.groupBy(left, sourceOf).values()) {
+      if (!isWanted()) return;
       await builds.build(definitions);
-      this.#indexes.built += definitions.length;
+      progress.built += definitions.length;
     }
   }
 

@@ -1,6 +1,7 @@
 import type { Entry, NodeId } from '#consensus/core/types.ts';
 import { SimulatedDisk } from '#consensus/storage/testing/simulated-disk.ts';
 import { readFillAnswer, readFillRequest } from '#server/cluster/protocol/fill-protocol.ts';
+import { isRowsRequest } from '#server/cluster/protocol/index-protocol.ts';
 import { isTransferRequest } from '#server/cluster/protocol/transfer-protocol.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -453,7 +454,7 @@ export class ClusterWorld {
   }
 
   #onAnswer({ from, channel, request, payload }: Parameters<LinksWorld['onAnswer']>[0]): void {
-    if (channel !== 'fill' || isTransferRequest(request)) return;
+    if (channel !== 'fill' || isTransferRequest(request) || isRowsRequest(request)) return;
     const asked = readFillRequest(request);
     const { values, asOfIndex } = readFillAnswer(payload, asked);
     this.#fills.push({ from, asOfIndex, keys: asked.keys, values });
