@@ -17,7 +17,7 @@ export type WriteOutcome = 'queued' | 'full' | 'too-large';
  * one write call, and wakes each follower once. That saves 3 % of the CPU time of a mutation. A tick of an idle
  * node takes some 10 µs.
  */
-const gatheredTicks = 3;
+export const gatheredTicks = 3;
 
 /** Calls `flush` of every writer with new data, a few ticks of the event loop after the first data. */
 export class FlushQueue {

@@ -8,6 +8,7 @@ import type { NodeCore } from '../node-core.ts';
 import { isRowsAnswer, type RowsAnswer, type RowsRequest } from '../protocol/index-protocol.ts';
 import type { LinksToLeader } from './fills.ts';
 import type { IndexBuilds } from './index-builds.ts';
+import { untilSent } from './transfers.ts';
 
 const requestMsMax = 3_000;
 
@@ -80,7 +81,7 @@ export class IndexCopies {
 
   /** Resolves to false if no node sends the rest, or if the index is dropped meanwhile. */
   async #copy(index: OrderedIndex, first: RowsRequest): Promise<boolean> {
-    const { cache, senders } = this.#options;
+    const { cache, clock, senders } = this.#options;
     const { indexes } = cache;
     const nodes = [...senders()];
     for (let next = this.#ask(nodes, first); ;) {
@@ -88,7 +89,7 @@ export class IndexCopies {
       if (page === null || !indexes.holds(index)) return false;
       // The sender makes the next page while this node adds the rows.
       if (page.last !== null) next = this.#ask(nodes, { ...first, after: page.last });
-      await this.#nextTurn();
+      await untilSent(clock);
       putRows(indexes, index, page);
       cache.makeSpace();
       if (page.last !== null) continue;

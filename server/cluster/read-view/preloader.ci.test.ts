@@ -2,8 +2,9 @@
 // with every read. The same holds for the other caches that are copied. The simulator of whole nodes adds failures; this adds what is too large
 // for it: long lists, pictures, many deletions.
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { LinkError } from '#consensus/transport/links.ts';
+import { CacheTransfer } from '#server/cache/cache-transfer.ts';
 import { uncountedEdgesMax } from '#server/cache/coverage.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
@@ -527,6 +528,18 @@ test('a long list whose transfer breaks off is loaded from the database', async 
   const cache = await bench.start(8_000_000);
   expectWhole(bench, cache, 'the database');
   expect(cache.association(long, type, 99_999 as EntityId)).toBeNull();
+});
+
+test('the next page is asked for before the last one is taken', async () => {
+  const { bench, peer } = await withPeer();
+  using take = vi.spyOn(CacheTransfer.prototype, 'take');
+  const takenAtRequest: number[] = [];
+  bench.peers.set('n2', (request) => {
+    if (request.page !== null) takenAtRequest.push(take.mock.calls.length);
+    return peer(request);
+  });
+  expectWhole(bench, await bench.start(400_000), 'a node');
+  expect(takenAtRequest.slice(0, 4)).toEqual([0, 0, 1, 2]);
 });
 
 test('a page that fails is asked for again', async () => {

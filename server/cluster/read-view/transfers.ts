@@ -1,10 +1,12 @@
 /** Both ends of the transfer of a whole cache to a starting one. `server/cache/cache-transfer.ts` makes and takes the pages. */
 import { growingPauseMs } from '#consensus/collections/retry.ts';
+import { gatheredTicks } from '#consensus/transport/frame-writer.ts';
 import { LinkError } from '#consensus/transport/links.ts';
+import type { TransferCursor } from '#server/cache/cache-transfer.ts';
 import { pageFormat } from '#server/cache/record-page.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { takingTurns } from '../clock.ts';
+import { nextTick, takingTurns, type Clock } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { isTransferAnswer, type TransferAnswer, type TransferRequest } from '../protocol/transfer-protocol.ts';
 import { behind, type LinksToLeader } from './fills.ts';
@@ -70,6 +72,11 @@ export function sendersFor(options: Pick<ReceiverOptions, 'links' | 'nodeId' | '
   return reached.sort((left, right) => rankOf(left) - rankOf(right));
 }
 
+/** Resolves when the links have sent the requests that were made before. Work that begins sooner would hold them back. */
+export async function untilSent(clock: Pick<Clock, 'soon'>): Promise<void> {
+  for (let tick = 0; tick <= gatheredTicks; tick++) await nextTick(clock);
+}
+
 /** Fills a cache that tracks the log from a whole one. */
 export class TransferReceiver {
   readonly #options: ReceiverOptions;
@@ -111,17 +118,23 @@ export class TransferReceiver {
     const { longLists } = offer;
     transfer.accept(offer);
     const bytesMax = Math.ceil(cache.bytesMax * pageBytes.share);
-    let beganMs = clock.monotonicMs();
-    for (let { cursor } = offer; cursor.records + cursor.ids > 0;) {
-      // The sender makes the next page while this node rests.
-      const [page] = await Promise.all([this.#ask(node, { source: offer.source, cursor, bytesMax }), rest(beganMs)]);
-      beganMs = clock.monotonicMs();
+    const askAt = (cursor: TransferCursor): Promise<TransferAnswer> | null =>
+      cursor.records + cursor.ids > 0
+        ? this.#ask(node, { source: offer.source, cursor, bytesMax }).catch(() => refused)
+        : null;
+    for (let next = askAt(offer.cursor); next !== null;) {
+      const page: TransferAnswer = await next;
+      // The sender makes the next page while this node takes this one.
+      next = page.kind === 'page' ? askAt(page.cursor) : null;
+      await untilSent(clock);
+      signal.throwIfAborted();
+      const beganMs = clock.monotonicMs();
       if (page.kind !== 'page' || !canTake(page)) {
         for (const { from, type } of longLists) coverage.trackEdges(from, type, false);
         return false;
       }
       transfer.take(page);
-      ({ cursor } = page);
+      await rest(beganMs);
     }
     for (const { from, type } of longLists) coverage.setEdgesWhole(from, type);
     return true;
