@@ -1,5 +1,5 @@
 import type { Writable } from 'node:stream';
-import { type Payload } from './links.ts';
+import { gatheredTicks, type Payload } from './links.ts';
 import { type FrameHead, encodeFrame } from './frame.ts';
 
 /** Frames are collected in a buffer of this size, so that a thousand small messages need one write call. */
@@ -10,14 +10,6 @@ const slabBytes = 64 * 1024;
  * the limit of every peer.
  */
 export type WriteOutcome = 'queued' | 'full' | 'too-large';
-
-/**
- * After how many ticks of the event loop messages are sent. A leader tells its followers of a commit, applies the entry
- * and answers its commands, and appends the next entry, each in the tick after the last step. All of this is sent with
- * one write call, and wakes each follower once. That saves 3 % of the CPU time of a mutation. A tick of an idle
- * node takes some 10 µs.
- */
-export const gatheredTicks = 3;
 
 /** Calls `flush` of every writer with new data, a few ticks of the event loop after the first data. */
 export class FlushQueue {

@@ -7,6 +7,14 @@ export type Channel = (typeof channels)[number];
 /** Anything that msgpackr can encode: plain objects, arrays, strings, numbers, booleans, null, Uint8Array. */
 export type Payload = unknown;
 
+/**
+ * After how many ticks of the event loop messages are sent. A leader tells its followers of a commit, applies the entry
+ * and answers its commands, and appends the next entry, each in the tick after the last step. All of this is sent with
+ * one write call, and wakes each follower once. That saves 3 % of the CPU time of a mutation. A tick of an idle
+ * node takes some 10 µs.
+ */
+export const gatheredTicks = 3;
+
 export interface LinkState {
   readonly to: NodeId;
   /** The connection is up and authenticated. */

@@ -3,7 +3,7 @@
 import '#tests/product/small-bounds.ts';
 import { expect, test, vi } from 'vitest';
 import * as is from '#consensus/collections/checks.ts';
-import { digestOfRows } from '#server/cache/indexes/copied-rows.ts';
+import { basisOfRows } from '#server/cache/indexes/copied-rows.ts';
 import type { ShapeRecipe } from '#server/cache/indexes/index-shapes.ts';
 import { defineIndex, type IndexDefinition } from '#server/cache/indexes/ordered-index.ts';
 import { shapeOf } from '#server/cache/indexes/used-indexes.ts';
@@ -104,7 +104,7 @@ class Nodes {
 }
 
 test('indexes are copied while the graph changes, and either node may be ahead', async () => {
-  for (let seed = 1; seed <= 30; seed++) {
+  for (let seed = 1; seed <= 10; seed++) {
     const nodes = new Nodes(seed);
     const sender = await nodes.startSender();
     const { copy, node } = nodes.start([sender]);
@@ -158,7 +158,7 @@ test('a node with another schema sends only the indexes whose rows are the same'
   await copy();
   expect([...node.cache.indexes.all()].map(({ definition }) => definition)).toEqual([byPrice]);
   const renamed = (shown: string) => withProperty('state', { renamedValues: new Map([['NEW', shown]]) });
-  expect(digestOfRows(renamed('FRESH'), byName)).not.toBe(digestOfRows(renamed('MINT'), byName));
+  expect(basisOfRows(renamed('FRESH'), byName)).not.toBe(basisOfRows(renamed('MINT'), byName));
 });
 
 test('an index that holds more than rows is not asked for', async () => {

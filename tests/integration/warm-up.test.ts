@@ -83,7 +83,7 @@ test('a restarted node copies the indexes of its searches', async () => {
   onTestFinished(() => cluster.close());
   await waitFor('warm nodes', () => cluster.running.every((node) => node.report().isWarm), waitMsMax);
   const leader = await cluster.leader();
-  const [follower = ''] = cluster.ids.filter((id) => id !== leader.nodeId);
+  const follower = cluster.ids.find((id) => id !== leader.nodeId) ?? '';
   await cluster.stopNode(follower);
   using built = vi.spyOn(IndexBuilds.prototype, 'build');
   using answered = vi.spyOn(IndexCopies.prototype, 'answer');

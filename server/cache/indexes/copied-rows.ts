@@ -1,11 +1,9 @@
 /** The rows of an index on their way to another node. Copying them is several times faster than making them from the entities. */
-import { hash } from 'node:crypto';
 import { bound } from '#server/graph/bound.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { tagsVersion } from '#server/graph/posts/post-text.ts';
 import { ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
-import { wordsVersion } from '#server/graph/query/search-words.ts';
+import { splittingVersions } from '#server/graph/query/search-words.ts';
 import { textOrder } from '#server/graph/query/sorted-text.ts';
 import { searchedType } from '#server/graph/query/word-search.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
@@ -15,7 +13,7 @@ import type { Row } from './sorted-rows.ts';
 
 /** Raise it if any entity gets other keys, for example by a change of `sort-keys.ts`, and none of the versions below says so. */
 const rowsFormat = 1;
-const versions = [rowsFormat, wordsVersion, tagsVersion, textOrder.version, process.versions['unicode']];
+const versions = [rowsFormat, splittingVersions, textOrder.version];
 
 /** A page takes either end a few milliseconds. A row weighs 1, and a key weighs as much as it has bytes, beside this. */
 const weight = { pageMax: bound(32_768, { small: 24 }), key: 8 };
@@ -30,16 +28,13 @@ export interface CopiedRows {
 }
 
 /**
- * Equal on two nodes if both make the same rows for this index, whatever their schemas and releases. Null: it cannot be copied, since it
+ * A text that is equal on two nodes if both make the same rows for this index, whatever their schemas and releases. Null: it cannot be copied, since it
  * holds more than rows, or only a part of a type.
  */
-export function digestOfRows(declarations: IndexDeclarations, { name, scope, shape }: IndexDefinition): string | null {
+export function basisOfRows(declarations: IndexDeclarations, { name, scope, shape }: IndexDefinition): string | null {
   const declared = scope.kind === 'type' ? declaredFor(declarations, shape.recipe) : undefined;
   if (declared === undefined) return null;
-  const text = JSON.stringify([versions, name, declared], (_, value: unknown) =>
-    value instanceof Map ? [...value] : value,
-  );
-  return hash('sha256', text);
+  return JSON.stringify([versions, name, declared], (_, value: unknown) => (value instanceof Map ? [...value] : value));
 }
 
 /** What the rows depend on in the schema. */

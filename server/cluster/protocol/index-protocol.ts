@@ -17,7 +17,7 @@ const isRow = is.fields({ key: is.string, id: is.number });
 export const isRowsRequest = is.variants('about', {
   rows: {
     name: is.string,
-    /** The `digestOfRows` of the receiver. */
+    /** Stands for all that the rows depend on at the receiver, beside the graph. */
     digest: is.string,
     /** The answer must be true at this index or a later one. */
     min: isIndex,

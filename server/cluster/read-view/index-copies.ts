@@ -1,5 +1,6 @@
 /** Both ends of the copying of indexes to a starting cache. `server/cache/indexes/copied-rows.ts` makes and takes the pages. */
-import { digestOfRows, putRows, rowsAfter } from '#server/cache/indexes/copied-rows.ts';
+import { hash } from 'node:crypto';
+import { basisOfRows, putRows, rowsAfter } from '#server/cache/indexes/copied-rows.ts';
 import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -51,11 +52,11 @@ export class IndexCopies {
 
   /** Copies those of the indexes that are not built yet and that another node can send. It replaces builds that are under way. */
   async copy(definitions: readonly IndexDefinition[], { isWanted, onCopied }: CopyOptions): Promise<void> {
-    const { cache, declarations } = this.#options;
+    const { cache } = this.#options;
     const { indexes } = cache;
     const min = cache.appliedIndex;
     const begun = definitions.flatMap((definition) => {
-      const digest = indexes.find(definition) === undefined ? digestOfRows(declarations, definition) : null;
+      const digest = indexes.find(definition) === undefined ? this.#digestOf(definition) : null;
       return digest === null ? [] : { index: indexes.begin(definition), digest };
     });
     for (const { index } of begun) this.#copied.add(index);
@@ -69,14 +70,20 @@ export class IndexCopies {
 
   /** Null: this cache has no such index. */
   async answer({ name, digest, min, after }: RowsRequest): Promise<RowsAnswer | null> {
-    const { cache, clock, declarations, progress } = this.#options;
+    const { cache, clock, progress } = this.#options;
     await progress.whenApplied(min, clock.monotonicMs() + requestMsMax);
     // Each page has a macrotask of its own, however many caches ask.
     await this.#nextTurn();
     const index = cache.indexes.named({ name });
     if (index === undefined || index.trueSince === null) return null;
-    if (digestOfRows(declarations, index.definition) !== digest) return null;
+    if (this.#digestOf(index.definition) !== digest) return null;
     return { asOfIndex: cache.appliedIndex, ...rowsAfter(index, after) };
+  }
+
+  /** Nodes with different versions of Unicode split some texts into different words. */
+  #digestOf(definition: IndexDefinition): string | null {
+    const basis = basisOfRows(this.#options.declarations, definition);
+    return basis === null ? null : hash('sha256', `${basis} ${process.versions['unicode']}`);
   }
 
   /** Resolves to false if no node sends the rest, or if the index is dropped meanwhile. */

@@ -139,9 +139,8 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
       declarations.associations.get(type)?.single === true && !this.wasList(type);
     const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle });
     this.fills = fills;
-    this.#builds = new IndexBuilds({ ...core, fills });
-    const senders = (): readonly NodeId[] => sendersFor({ links, nodeId, raftStatus });
-    this.copies = new IndexCopies({ ...core, links, builds: this.#builds, senders });
+    const builds = (this.#builds = new IndexBuilds({ ...core, fills }));
+    this.copies = new IndexCopies({ ...core, links, builds, senders: () => sendersFor({ ...core, links, nodeId }) });
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.schema = new SchemaWatch({
       ...core,
@@ -152,10 +151,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     });
     this.indexes = {
       ...this.#nodeIndexes(),
-      builds: {
-        request: (...missed) => this.copies.request(...missed),
-        build: (definitions) => this.#builds.build(definitions),
-      },
+      builds: { request: this.copies.request.bind(this.copies), build: builds.build.bind(builds) },
       versionOf: (dependencies) => touched.lastTouch(dependencies),
       storedSchema: this.storedSchema,
     };

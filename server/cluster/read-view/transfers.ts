@@ -1,7 +1,6 @@
 /** Both ends of the transfer of a whole cache to a starting one. `server/cache/cache-transfer.ts` makes and takes the pages. */
 import { growingPauseMs } from '#consensus/collections/retry.ts';
-import { gatheredTicks } from '#consensus/transport/frame-writer.ts';
-import { LinkError } from '#consensus/transport/links.ts';
+import { gatheredTicks, LinkError } from '#consensus/transport/links.ts';
 import type { TransferCursor } from '#server/cache/cache-transfer.ts';
 import { pageFormat } from '#server/cache/record-page.ts';
 import { bound } from '#server/graph/bound.ts';

@@ -1,10 +1,12 @@
 /** Splits texts into the words by which entities are found: those of an entity for the index, and those of a query. */
-import { textParts, tagsIn } from '../posts/post-text.ts';
-import { apostrophe, foldLetters, foldOtherSpelling, foldSearchVariants } from './fold-letters.ts';
+import { textParts, tagsIn, tagsVersion } from '../posts/post-text.ts';
+import { apostrophe, foldingVersion, foldLetters, foldOtherSpelling, foldSearchVariants } from './fold-letters.ts';
 import { abbreviationsIn, signedNamesIn, withoutArticle, withoutPrefixes, withoutSignedNames } from './word-forms.ts';
 
 /** Raise it if any text gets other words: the indexes are then built again. */
 export const wordsVersion = 3;
+/** Two releases in which these are equal give each text the same words. */
+export const splittingVersions = [wordsVersion, foldingVersion, tagsVersion];
 
 /** The most words of a query that count; the longest ones. The size of its SQL grows with the square of their number. */
 const queryWordsMax = 16;
