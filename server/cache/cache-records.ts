@@ -27,7 +27,7 @@ const recentTypesMask = 31;
 /** The cost of checking a record with the wanted code, and the most work between two yields. Skipping any other record costs 1. */
 const scanWork = { withCode: 32, ofStretch: 512 };
 /** The most age groups into which entities are sorted for eviction. */
-const agesMax = 16_384;
+const agesMax = 1_024;
 
 interface CacheRecordsOptions {
   readonly bytesMax: number;
@@ -271,10 +271,10 @@ export class CacheRecords {
     this.#lists.clear();
   }
 
-  /** Orders what is cached now: old entities and their lists are evicted before new ones, and unique keys last. */
-  evictOldestFirst(applied: LogIndex): void {
+  /** Orders what is cached now: old entities and their lists are evicted before new ones, and unique keys last. It yields between short steps. */
+  evictOldestFirst(applied: LogIndex): Iterable<void> {
     const ages = Math.min(applied + 1, agesMax);
-    this.eviction.sort(ages + 1, (record) =>
+    return this.eviction.sort(ages + 1, (record) =>
       kindOf(this.table.codeOf(record)) === recordKinds.unique
         ? ages
         : Math.min(ages, Math.floor((createdIn(this.#first(record) as EntityId) * ages) / (applied + 1))),

@@ -320,8 +320,8 @@ export class GraphCache implements GraphView {
   }
 
   /** See `CacheRecords.evictOldestFirst`. */
-  evictOldestFirst(): void {
-    this.#records.evictOldestFirst(this.#appliedIndex);
+  evictOldestFirst(): Iterable<void> {
+    return this.#records.evictOldestFirst(this.#appliedIndex);
   }
 
   /** Whether the value is cached, perhaps from ahead or as a shorter prefix, or is known to be absent. Eviction does not count this as a use. */

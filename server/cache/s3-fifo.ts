@@ -1,5 +1,5 @@
-import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
+import { RecordQueue, SortableQueue } from './record-queue.ts';
 import { marks, recordNumbers, usesMask, type RecordTable } from './record-table.ts';
 
 /** The share of all bytes that the small queue, with new records, may take. */
@@ -15,7 +15,6 @@ const expendableShare = 1 / 16;
 const sweptPerDeath = 8;
 
 const lengthAtFirst = 64;
-const recordsPerChunk = bound(4_096, { small: 4 });
 const ghostGrowth = 1.25;
 /** A ghost list that grows keeps the hashes of this many slots, so that growing takes a few milliseconds at most. */
 const keptGhostsMax = 2 ** 20;
@@ -46,7 +45,7 @@ export class S3Fifo {
   readonly #table: RecordTable;
   readonly #owner: Evicted;
   #bytesMax: number;
-  readonly #small = new RecordQueue();
+  readonly #small = new SortableQueue();
   readonly #main = new RecordQueue();
   readonly #ghosts = new GhostList();
   #smallBytes = 0;
@@ -127,9 +126,9 @@ export class S3Fifo {
     if (!this.#hasBeenFull) this.#toSweep += sweptPerDeath;
   }
 
-  /** Of the records that are in the small queue now, those with a lower rank will leave first. A rank is a whole number below `ranks`. */
-  sort(ranks: number, rankOf: (record: number) => number): void {
-    this.#small.sort(ranks, rankOf);
+  /** Sorts the small queue. See `SortableQueue.sort`. */
+  sort(ranks: number, rankOf: (record: number) => number): Iterable<void> {
+    return this.#small.sort(ranks, rankOf);
   }
 
   makeSpace(): void {
@@ -148,7 +147,7 @@ export class S3Fifo {
 
   /** For tests: walks through everything. */
   assertInvariants(): void {
-    const bytesIn = (queue: RecordQueue): number =>
+    const bytesIn = (queue: Iterable<number>): number =>
       [...queue].reduce((sum, record) => sum + this.#owner.bytesOf(record), 0);
     const small = bytesIn(this.#small);
     const main = bytesIn(this.#main);
@@ -178,8 +177,8 @@ export class S3Fifo {
     return this.#bytesMax + (this.#hasBeenFull ? (this.#owner.spareBytes?.() ?? 0) : 0);
   }
 
-  #clearUses(record: number): void {
-    this.#table.setMarks(record, this.#table.marksOf(record) & ~usesMask);
+  #clearUses(record: number | undefined): void {
+    if (record !== undefined) this.#table.setMarks(record, this.#table.marksOf(record) & ~usesMask);
   }
 
   /** Frees dead records. Without this, they would fill a cache that has space for all live ones. */
@@ -252,69 +251,6 @@ export class S3Fifo {
     this.#table.hide(record);
     this.#owner.evict(record);
     this.#table.free(record);
-  }
-}
-
-/** A first-in, first-out queue of record numbers. It is held in chunks, so that it never has to be copied. */
-class RecordQueue {
-  #chunks: Int32Array[] = [];
-  /** The chunk that was emptied last. */
-  #spare: Int32Array | undefined;
-  /** Where the first record is in the first chunk. */
-  #head = 0;
-  size = 0;
-
-  push(record: number): void {
-    if (this.#head + this.size === this.#chunks.length * recordsPerChunk) {
-      this.#chunks.push(this.#spare ?? new Int32Array(recordsPerChunk));
-      this.#spare = undefined;
-    }
-    this.#set(this.size++, record);
-  }
-
-  shift(): number {
-    assert(this.size > 0, 'the queue is empty');
-    const record = this.#at(0);
-    this.#head = (this.#head + 1) % recordsPerChunk;
-    if (this.#head === 0) this.#spare = this.#chunks.shift();
-    this.size -= 1;
-    return record;
-  }
-
-  /** A counting sort, which takes some milliseconds for a million records. */
-  sort(ranks: number, rankOf: (record: number) => number): void {
-    const [before, ends] = [new Int32Array(this.size), new Uint32Array(ranks)];
-    const add = (rank: number, count: number): number => (ends[rank] = (ends[rank] ?? 0) + count);
-    for (let nth = 0; nth < this.size; nth++) add(rankOf((before[nth] = this.#at(nth))), 1);
-    for (let rank = 1; rank < ranks; rank++) add(rank, ends[rank - 1] ?? 0);
-    for (const record of before) this.#set(add(rankOf(record), -1), record);
-  }
-
-  /** The record after which this many others were pushed. */
-  beforeLast(others: number): number {
-    return this.#at(this.size - 1 - others);
-  }
-
-  *[Symbol.iterator](): Generator<number> {
-    for (let nth = 0; nth < this.size; nth++) yield this.#at(nth);
-  }
-
-  clear(): void {
-    this.#chunks = [];
-    this.#head = 0;
-    this.size = 0;
-  }
-
-  #at(nth: number): number {
-    const place = this.#head + nth;
-    return this.#chunks[(place / recordsPerChunk) | 0]?.[place % recordsPerChunk] ?? 0;
-  }
-
-  #set(nth: number, record: number): void {
-    const place = this.#head + nth;
-    const chunk = this.#chunks[(place / recordsPerChunk) | 0];
-    assert(chunk !== undefined, 'the queue has a chunk for each of its records');
-    chunk[place % recordsPerChunk] = record;
   }
 }
 

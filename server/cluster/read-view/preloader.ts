@@ -12,6 +12,7 @@ import { listLengthMax } from '#server/graph/limits.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
 import type { RecentKeys } from '../leader/recent-keys.ts';
+import { nextTick } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
@@ -156,7 +157,7 @@ export class Preloader {
 
   /** Resolves to the node that has sent the graph, if one has, and to what has not fitted. */
   async #loadGraph(): Promise<{ readonly from: NodeId | null; readonly unread: Unread | null }> {
-    const { cache } = this.#options;
+    const { cache, clock } = this.#options;
     const from = await new TransferReceiver({
       ...this.#options,
       signal: this.#over.signal,
@@ -167,7 +168,10 @@ export class Preloader {
     if (unread === null) cache.coverage.coverAll();
     else cache.coverage.setPartial();
     // The newest entities are the most likely to be read.
-    cache.evictOldestFirst();
+    for (const _ of cache.evictOldestFirst()) {
+      await nextTick(clock);
+      this.#over.signal.throwIfAborted();
+    }
     return { from, unread };
   }
 
