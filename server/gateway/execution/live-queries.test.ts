@@ -217,8 +217,10 @@ test('what cannot be followed is refused with the reason', async () => {
 
 test('live queries count as subscriptions of their client', async () => {
   const { subscriptionsPerClientMax } = gatewayConfig.limits;
-  const others = createClient({ url: `ws://127.0.0.1:${gateway.port}/graphql`, webSocketImpl: WebSocket });
-  onTestFinished(() => void others.dispose());
+  const url = `ws://127.0.0.1:${gateway.port}/graphql`;
+  const others = createClient({ url, webSocketImpl: WebSocket, retryAttempts: 0 });
+  // It ends before the gateway does.
+  await using _ = { [Symbol.asyncDispose]: async () => others.dispose() };
   const query = 'query @live { user(handle: "ada") { name } }';
   const open = [client, client, client, others, others].map((each) => each.iterate({ query }));
   expect(open).toHaveLength(subscriptionsPerClientMax);
