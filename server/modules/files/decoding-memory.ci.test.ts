@@ -175,6 +175,17 @@ test('the decoders of a node share half of its memory', () => {
   expect(decoderBytesFor({ memoryBytes: 6_000 * mebibyte, gatewayThreads: 2 })).toBe(1_000 * mebibyte);
 });
 
+test.each([
+  { memory: 8_192, resident: 500, expected: 4_096 },
+  { memory: 8_192, resident: 6_000, expected: 2_192 },
+  { memory: 8_192, resident: 9_000, expected: 512 },
+  { memory: 384, resident: 500, expected: 192 },
+])('gives a picture $expected of $memory MiB if the node takes $resident', ({ memory, resident, expected }) => {
+  const limits = { memoryBytes: memory * mebibyte, gatewayThreads: 0 };
+
+  expect(decoderBytesFor(limits, resident * mebibyte)).toBe(expected * mebibyte);
+});
+
 function pngChunk(name: string, data: Buffer): Buffer {
   const chunk = Buffer.concat([Buffer.alloc(4), Buffer.from(name), data, Buffer.alloc(4)]);
   chunk.writeUInt32BE(data.length);

@@ -34,7 +34,7 @@ export interface FileStorage {
   readonly scratch: ScratchFolder | null;
   readonly space: DiskSpace;
   /** The memory for decoding one picture. */
-  readonly decoderBytesMax: number;
+  readonly decoderBytes: () => number;
 }
 
 export function readFileEntity(reader: Reader, key: string): MaybePromise<Entity | null> {
@@ -127,7 +127,8 @@ export class FileServer {
   }
 
   async #resize(content: FileContent, size: CopySize, client: string): Promise<Buffer> {
-    const { decoderBytesMax: bytesMax, scratch, space, store } = this.#storage;
+    const { decoderBytes, scratch, space, store } = this.#storage;
+    const bytesMax = decoderBytes();
     if (content.kind === 'small')
       return (await decoder.decode(client, { input: Buffer.from(content.data, 'base64'), size, bytesMax })).copy;
     if (scratch === null) throw missingFile();

@@ -21,5 +21,6 @@ export function storageOf(
   };
   const scratch = pictures === undefined ? null : openScratchFolder(pictures.scratch, onFailure);
   const store = openObjectStore(pictures?.store, onFailure);
-  return { store, scratch, space: new DiskSpace(config), decoderBytesMax: decoderBytesFor(config.limits) };
+  const decoderBytes = (): number => decoderBytesFor(config.limits, process.memoryUsage.rss());
+  return { store, scratch, space: new DiskSpace(config), decoderBytes };
 }

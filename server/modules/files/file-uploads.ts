@@ -150,9 +150,9 @@ export class FileUploads {
 
   /** A picture that is accepted must be usable in every size. Only a strict app makes a copy in full size. */
   #decode({ client }: Upload, task: Pick<DecoderTask, 'input' | 'size'>): Promise<Decoded> {
-    const { declarations, decoderBytesMax: bytesMax } = this.#storage;
+    const { declarations, decoderBytes } = this.#storage;
     const laterSizes: readonly CopySize[] = declarations.rules?.isStrict === true ? ['large', 'full'] : ['large'];
-    return decoder.decode(client, { ...task, laterSizes, bytesMax });
+    return decoder.decode(client, { ...task, laterSizes, bytesMax: decoderBytes() });
   }
 
   #addFile(label: FileLabel, rest: Chunks, upload: Admitted): Promise<string> {
