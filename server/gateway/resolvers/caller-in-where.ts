@@ -79,7 +79,8 @@ export function checkIsMe(declarations: Declarations, type: string, where: Condi
 /** Whether `isMe` occurs outside of the skipped member. The filter of a property with the name `isMe` is an object. */
 function namesCaller(value: unknown, skipped?: string): boolean {
   if (!isObject(value)) return false;
-  for (const name in value) if (name !== skipped && namesCaller(value[name], skipped)) return true;
+  // With `for…in`, V8 discards the optimised code again and again.
+  for (const name of Object.keys(value)) if (name !== skipped && namesCaller(value[name], skipped)) return true;
   return typeof value['isMe'] === 'boolean';
 }
 
