@@ -424,7 +424,7 @@ export interface NodeService {
   storedSchema(): StoredSchema | null;
   /** Resolves when the record is known, or cannot be read now. */
   askForStoredSchema(): Promise<void>;
-  /** Whether every association of this type has its inverse. Those from before a change of the schema may lack it. */
+  /** Whether every association of this type has its inverse. Those from before a change of the schema may lack it. A type and its inverse get the same answer. */
   isPaired(type: AssociationType): boolean;
   /** Whether a single association has been a list. Only its newest edge counts, but the other ends of the older ones still list them. */
   wasList(type: AssociationType): boolean;

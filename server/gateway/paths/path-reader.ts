@@ -9,7 +9,7 @@ import type { LongWork } from '../context/long-work.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
-import { inverseOf } from '../rules/client-sets.ts';
+import { inverseOf } from '../rules/schema-history.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import type { Position } from './entries.ts';
 import { StepConditions } from './seen-conditions.ts';
@@ -77,20 +77,21 @@ export class PathReader {
 
   /** A stored association. A full cache that lacks it often knows from the other end that it does not exist. */
   edge(from: EntityId, step: AssociationStep, to: EntityId): MaybePromise<Association | null> {
-    const exists = this.unfiltered.existsByInverse(from, step.type, to, this.#mirrorOf);
+    const exists = this.unfiltered.existsByInverse(from, step.type, to, this.#inverseOf);
     return exists === false ? null : this.unfiltered.association(from, step.type, to);
   }
 
-  readonly #mirrorOf = (type: AssociationType): AssociationType | null =>
-    inverseOf(type, { declarations: this.context.declarations, history: this.context });
+  readonly #inverseOf = (type: AssociationType): AssociationType | null => {
+    const declaration = this.context.declarations.associations.get(type);
+    return declaration === undefined ? null : inverseOf(this.context, declaration);
+  };
 
-  /** The type of the edges back. Associations from before a change of the schema may lack these, or have several. */
+  /** The type of the edges back, if each association of the step has exactly one. */
   inverseOf({ type }: AssociationStep): AssociationType | null {
-    const inverse = this.context.declarations.associations.get(type)?.inverse ?? null;
-    return this.context.isPaired(type) && !this.context.wasList(type) ? inverse : null;
+    return this.#inverseOf(type);
   }
 
-  /** The same if an entity is in at most one list of the step. */
+  /** The type of the edges back, if an entity is in at most one list of the step. */
   singleInverseOf(step: AssociationStep): AssociationType | null {
     const { singleInverse } = step;
     return singleInverse === null || this.context.wasList(singleInverse) ? null : this.inverseOf(step);

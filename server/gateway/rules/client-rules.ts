@@ -11,7 +11,7 @@ import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts'
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { ScannedReader } from './scanned-reader.ts';
-import { ClientSets, inverseOf, type ClientSetsOptions } from './client-sets.ts';
+import { ClientSets, inverseOfOneType, type ClientSetsOptions } from './client-sets.ts';
 
 /** The most associations by which a denial is decided from the end of the client. */
 const ownEdgesMax = bound(200, { small: 1 });
@@ -106,7 +106,7 @@ export class ClientRules {
   #readEnds({ clause, type, parameter }: LastStep): MaybePromise<void> {
     const { subject } = this.#situation;
     if (subject === null || this.#ends.has(type) || !this.conditions.concernsClient(clause)) return;
-    const inverse = inverseOf(type, this.#options);
+    const inverse = inverseOfOneType(type, this.#options);
     if (inverse === null) return;
     return andThen(this.#options.reader.ends(subject, inverse, ownEdgesMax + 1), ({ ids }) => {
       const ends = ids.length > ownEdgesMax ? null : ids;

@@ -4,7 +4,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { RuleReader } from './scanned-reader.ts';
-import type { SchemaHistory } from './schema-history.ts';
+import { inverseOf, type SchemaHistory } from './schema-history.ts';
 
 /** After this many look-ups of single associations to the client, its own list is read, up to this length. That costs about as much as they did. */
 const ownListLengths = new Map([
@@ -29,7 +29,7 @@ export class ClientSets {
   readonly #client: EntityId;
   /** A number: this many single associations were looked up instead. */
   readonly #sets = new Map<AssociationType, ReadonlySet<EntityId> | number>();
-  readonly #inverseOf = (type: AssociationType) => inverseOf(type, this.#options);
+  readonly #inverseOf = (type: AssociationType) => inverseOfOneType(type, this.#options);
 
   /** Rules and conditions get the same sets if they have the same reader. */
   static of(client: EntityId, options: ClientSetsOptions): ClientSets {
@@ -68,7 +68,7 @@ export class ClientSets {
     if (typeof known !== 'number') return known;
     this.#sets.set(type, known + 1);
     const length = ownListLengths.get(known);
-    const inverse = length === undefined ? null : inverseOf(type, this.#options);
+    const inverse = length === undefined ? null : inverseOfOneType(type, this.#options);
     if (length === undefined || inverse === null) return null;
     return this.#keep(type, this.#options.reader.endsIfCached?.(this.#client, inverse, length));
   }
@@ -76,7 +76,7 @@ export class ClientSets {
   #loadLeadingTo(type: AssociationType): MaybePromise<ReadonlySet<EntityId> | null> {
     const known = this.#sets.get(type);
     const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
-    const [set, inverse] = [this.#leadingTo(type), length === undefined ? null : inverseOf(type, this.#options)];
+    const [set, inverse] = [this.#leadingTo(type), length === undefined ? null : inverseOfOneType(type, this.#options)];
     if (set !== null || length === undefined || inverse === null) return set;
     return andThen(this.#options.reader.ends(this.#client, inverse, length), (ends) => this.#keep(type, ends));
   }
@@ -90,11 +90,12 @@ export class ClientSets {
 }
 
 /** The inverse, if it finds all entities that lead to the client, and none of other types. */
-export function inverseOf(
+export function inverseOfOneType(
   type: AssociationType,
   { declarations, history }: Omit<ClientSetsOptions, 'reader'>,
 ): AssociationType | null {
-  const { inverse = null, fromType = '' } = declarations.associations.get(type) ?? {};
-  const isMirrored = inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
-  return isMirrored && declarations.entities.has(fromType) ? inverse : null;
+  const declaration = declarations.associations.get(type);
+  return declaration !== undefined && declarations.entities.has(declaration.fromType)
+    ? inverseOf(history, declaration)
+    : null;
 }
