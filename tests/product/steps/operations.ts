@@ -1,7 +1,7 @@
 /** What happens to a cluster between the requests. The whole graph is compared after each. */
 import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import { deepStrictEqual, match } from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { markOfBackup } from '#server/store/backup-store.ts';
 import { schemaChanges } from '../draw/draw-app.ts';
@@ -63,8 +63,11 @@ export const operationSteps = {
       await succeed(run, 'export', 'graph.jsonl');
       run.forgetQueries();
       await site.newCluster();
-      if (hadSurplus)
-        match((await site.command('import', 'surplus.jsonl')) ?? '', /has a second .*Nothing was imported/);
+      if (hadSurplus) {
+        await succeed(run, 'import', 'surplus.jsonl');
+        match(readFileSync(join(site.folder, 'surplus.jsonl.left-out'), 'utf8'), /"kind":"association"/);
+        await site.newCluster();
+      }
       await succeed(run, 'import', 'graph.jsonl');
       const inputs = await takeJobInputs(run);
       // Pictures keep their addresses. Entities get new ids, store the defaults of today, and have no accounts.
