@@ -1,7 +1,7 @@
 import { getEventListeners } from 'node:events';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { FairQueue } from '#consensus/collections/fair-queue.ts';
+import { FairQueue } from '#server/scheduling/fair-queue.ts';
 import { Signal, topicsMax, topicsPerTickMax, wakesPerTickMax } from './signal.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 

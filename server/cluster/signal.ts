@@ -1,6 +1,6 @@
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
-import { MultiMap } from '#consensus/collections/multi-map.ts';
-import { ClientTally, FairQueue, noClient } from '#consensus/collections/fair-queue.ts';
+import { MultiMap } from '#server/cluster/multi-map.ts';
+import { ClientTally, FairQueue, noClient } from '#server/scheduling/fair-queue.ts';
 import type { Clock } from './clock.ts';
 
 /** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must get its time slice. */

@@ -12,7 +12,7 @@ import { impossible } from '#consensus/core/assert.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { RequestErrorResult } from '#server/gateway/execution/operation-executor.ts';
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
-import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
+import { ResultStream, type Results } from '#server/gateway/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import { labelOf } from '#server/modules/files/file-limits.ts';
 import type { FileLabel } from '#server/modules/files/stored-files.ts';

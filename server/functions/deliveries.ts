@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
+import { hasFairShareLeft } from '#server/scheduling/fair-queue.ts';
 import { delay, processClock } from '#consensus/collections/timer-clock.ts';
 import type { Delivery } from '#server/gateway/context/module-services.ts';
 import type { Log } from '#server/observability/logger.ts';

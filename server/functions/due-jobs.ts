@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache';
-import { FairQueue, hasFairShareLeft } from '#consensus/collections/fair-queue.ts';
+import { FairQueue, hasFairShareLeft } from '#server/scheduling/fair-queue.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { JobStore } from './job-store.ts';

@@ -2,7 +2,7 @@
 import { GraphQLError, Kind, specifiedScalarTypes, type InputValueDefinitionNode, type TypeNode } from 'graphql';
 import { entityTypes } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { scalars } from '#server/gateway/execution/scalars.ts';
+import { scalars } from '#server/gateway/resolvers/scalars.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { describe } from './given-values.ts';

@@ -1,5 +1,5 @@
 /** Answers the requests of a function from the draft of its command, in the thread of the leader. */
-import { storedCommand } from '#server/gateway/context/operation-context.ts';
+import { storedCommand } from '#server/gateway/operation/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';

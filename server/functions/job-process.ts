@@ -6,7 +6,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { callsOver } from '#consensus/collections/process-calls.ts';
+import { callsOver } from '#server/scheduling/process-calls.ts';
 import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
 import { markAsExpendable } from '#server/observability/expendable-process.ts';
 import { BusyTime } from './busy-time.ts';

@@ -1,5 +1,5 @@
 /** Answers `graph.may`, in the thread of the leader. */
-import { storedCommand } from '#server/gateway/context/operation-context.ts';
+import { storedCommand } from '#server/gateway/operation/operation-context.ts';
 import { idOfType } from '#server/gateway/resolvers/arguments.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';

@@ -8,7 +8,7 @@ import type { AsyncFunctions, FunctionRoute } from './context/async-functions.ts
 import type { ModuleHost } from './context/module-services.ts';
 import type { GatewayConfig } from './gateway-config.ts';
 import type { GatewayModule } from './gateway-module.ts';
-import type { ClientCounts } from './http/client-counts.ts';
+import type { ClientCounts } from './clients/client-counts.ts';
 
 /** Counts operations as they happen. None of these functions may fail. */
 export interface GatewayCounters {

@@ -1,8 +1,8 @@
 import { BroadcastChannel } from 'node:worker_threads';
 import type { ModuleHost, ModuleService } from './context/module-services.ts';
 import type { GatewayOptions } from './gateway-options.ts';
-import { rateLimitsOfModules } from './http/rate-limit.ts';
-import { newClientCounts } from './http/client-counts.ts';
+import { rateLimitsOfModules } from './clients/rate-limit.ts';
+import { newClientCounts } from './clients/client-counts.ts';
 
 /** What the modules keep in one gateway. */
 export function openModules(

@@ -13,7 +13,7 @@ import { clientFolder } from '#server/config/program-folder.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
 import type { AsyncFunctions, FunctionRoute } from '#server/gateway/context/async-functions.ts';
 import type { Delivery } from '#server/gateway/context/module-services.ts';
-import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
+import { newClientCounts, type ClientCounts } from '#server/gateway/clients/client-counts.ts';
 import type { GatewayOptions } from '#server/gateway/gateway-options.ts';
 import { openPublicPort, startGateway, type Gateway } from '#server/gateway/http-server.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';

@@ -1,7 +1,7 @@
 // Goal: the code follows the table of layers. Method: every import of every file is looked up in the table.
 import { expect, test } from 'vitest';
 import { importsOf, readSources, type Source } from './sources.ts';
-import { layerOf, layers } from './layers.ts';
+import { gatewayLayers, layerOf, layers, upwardGatewayImports } from './layers.ts';
 
 const rootConfigs = /^(vitest\.config|codegen|knip)\.ts$/;
 const sources = readSources().filter((source) => !rootConfigs.test(source.path));
@@ -24,6 +24,24 @@ test('the table allows no import of a higher layer', () => {
     imports.filter((lower) => !order.slice(0, index).includes(lower)).map((other) => `${layer} imports ${other}`),
   );
   expect(upwards).toEqual([]);
+});
+
+test('the layers of the gateway import only lower ones, apart from the listed imports', () => {
+  const gateway = 'server/gateway/';
+  const inGateway = (path: string): readonly string[] => (path.startsWith(gateway) ? [path.slice(gateway.length)] : []);
+  const heightOf = (file: string): number =>
+    gatewayLayers.findIndex((parts) => parts.some((part) => file.startsWith(part)));
+  const files = sources
+    .filter(({ isTest }) => !isTest)
+    .flatMap((source) =>
+      inGateway(source.path).map((file) => ({ file, targets: importsOf(source).flatMap(inGateway) })),
+    );
+  const upwards = files.flatMap(({ file, targets }) =>
+    targets.filter((target) => heightOf(target) > heightOf(file)).map((target) => `${file} imports ${target}`),
+  );
+
+  expect(files.map(({ file }) => file).filter((file) => heightOf(file) < 0)).toEqual([]);
+  expect([...new Set(upwards)].toSorted()).toEqual(upwardGatewayImports);
 });
 
 test('no import goes up two folders: other layers are imported by their names', () => {

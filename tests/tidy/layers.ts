@@ -19,6 +19,7 @@ const engine = [
   ...consensus,
   'schema',
   'server/import-export/text',
+  'server/scheduling',
   'server/graph',
   'server/observability',
   'server/config',
@@ -33,7 +34,7 @@ const files = ['server/import-export/text', 'server/import-export/formats', 'ser
 
 export const layers: Readonly<Record<string, Layer>> = {
   // General data structures, timers and retries, which do not depend on their use.
-  'consensus/collections': { imports: [], packages: ['birpc'] },
+  'consensus/collections': { imports: [], packages: [] },
   'consensus/core': { imports: [], packages: [] },
   'consensus/storage': { imports: ['consensus/core'], packages: ['node:'] },
   'consensus/transport': { imports: ['consensus/collections', 'consensus/core'], packages: ['node:', 'msgpackr'] },
@@ -54,6 +55,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/graph/posts': { imports: [], packages: [] },
 
   // The engine.
+  'server/scheduling': { imports: [], packages: ['birpc'] },
   'server/graph': { imports: ['server/graph/posts'], packages: ['node:crypto', 'node:url', 'node:zlib', 'msgpackr'] },
   'server/observability': { imports: ['server/graph'], packages: ['node:', 'pino', 'prom-client', '@opentelemetry/'] },
   'server/config': {
@@ -70,13 +72,21 @@ export const layers: Readonly<Record<string, Layer>> = {
   },
   'server/cache': { imports: ['consensus/collections', 'server/graph'], packages: ['lru-cache'] },
   'server/cluster': {
-    imports: [...consensus, 'server/graph', 'server/cache', 'server/config', 'server/observability'],
+    imports: [
+      ...consensus,
+      'server/scheduling',
+      'server/graph',
+      'server/cache',
+      'server/config',
+      'server/observability',
+    ],
     packages: ['node:', 'uuid', 'pino'],
   },
   'server/gateway': {
     imports: [
       'schema',
       'consensus/collections',
+      'server/scheduling',
       'server/graph',
       'server/declarations',
       'server/cluster',
@@ -90,6 +100,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'consensus/collections',
       'consensus/core',
       'schema',
+      'server/scheduling',
       'server/graph',
       'server/declarations',
       'server/cluster',
@@ -177,6 +188,35 @@ export const layers: Readonly<Record<string, Layer>> = {
   // A test may import any layer.
   tests: { imports: [], packages: ['*'] },
 };
+
+/** The layers inside `server/gateway`, from the lowest to the highest. Each has folders or files, and may import the layers before it. */
+export const gatewayLayers: readonly (readonly string[])[] = [
+  ['client-errors.ts', 'gateway-config.ts', 'result-stream.ts'],
+  ['clients/'],
+  ['memory/'],
+  ['context/'],
+  ['rules/'],
+  ['operation/'],
+  // A path is a field, and its steps are filtered and paged as fields are.
+  ['resolvers/', 'paths/', 'gateway-module.ts'],
+  ['gateway-options.ts', 'open-modules.ts'],
+  ['documents/'],
+  ['execution/'],
+  ['http/'],
+  ['pages/'],
+  ['http-server.ts'],
+];
+
+/** The imports that still lead to a higher layer of the gateway. Remove one when you can, and add none. */
+export const upwardGatewayImports: readonly string[] = [
+  'clients/client.ts imports http/reply.ts',
+  'context/caller.ts imports rules/actors.ts',
+  'context/module-services.ts imports http/reply.ts',
+  'documents/compiled-document.ts imports execution/operation-program.ts',
+  'execution/operation-engine.ts imports http/request-options.ts',
+  'memory/estimates.ts imports documents/input-limits.ts',
+  'memory/memory-retries.ts imports context/maybe-promise.ts',
+];
 
 /** The layer with the longest path that this path lies in; null for a path outside all layers. */
 export function layerOf(path: string): string | null {

@@ -1,4 +1,4 @@
-import { ClientTally, hasFairShareLeft, noClient } from '#consensus/collections/fair-queue.ts';
+import { ClientTally, hasFairShareLeft, noClient } from '#server/scheduling/fair-queue.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { LogRetention } from './log-retention.ts';
 

@@ -1,5 +1,5 @@
 import { BriefMap } from '#consensus/collections/brief-map.ts';
-import { ClientTally, noClient, withServedLast } from '#consensus/collections/fair-queue.ts';
+import { ClientTally, noClient, withServedLast } from '#server/scheduling/fair-queue.ts';
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { SharedDemand, withoutDeadline, type Demand } from '#server/cache/demand.ts';
 import {

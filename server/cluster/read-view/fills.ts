@@ -1,6 +1,6 @@
 import { type Links, LinkError } from '#consensus/transport/links.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
-import { noClient } from '#consensus/collections/fair-queue.ts';
+import { noClient } from '#server/scheduling/fair-queue.ts';
 import type { Demand } from '#server/cache/demand.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { SingleFlight, type Loaded } from '#server/cache/single-flight.ts';

@@ -1,4 +1,4 @@
-import { noClient } from '#consensus/collections/fair-queue.ts';
+import { noClient } from '#server/scheduling/fair-queue.ts';
 import { ReadIndexFailed, type RaftNode } from '#consensus/driver/raft-node.ts';
 import { checkHistory, type HistoryGap } from '#server/graph/cluster-identity.ts';
 import { GraphError } from '#server/graph/errors.ts';

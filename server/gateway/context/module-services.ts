@@ -6,8 +6,8 @@ import type { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
-import type { KnownClient } from '../http/client.ts';
-import type { RateLimit } from '../http/rate-limit.ts';
+import type { KnownClient } from '../clients/client.ts';
+import type { RateLimit } from '../clients/rate-limit.ts';
 import type { Exchange } from '../http/reply.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 

@@ -1,4 +1,4 @@
-import { noClient } from '#consensus/collections/fair-queue.ts';
+import { noClient } from '#server/scheduling/fair-queue.ts';
 import DataLoader from 'dataloader';
 import {
   cacheKeyText,

@@ -9,7 +9,7 @@
  * In each queue, the clients that a slice has served go to the end. So a thousand costly queries of one client delay
  * another client by a slice or two.
  */
-import { ClientTally, withServedLast } from '#consensus/collections/fair-queue.ts';
+import { ClientTally, withServedLast } from '#server/scheduling/fair-queue.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 
 interface Queue {

@@ -1,7 +1,7 @@
 import { Kind, OperationTypeNode, getOperationAST, visit } from 'graphql';
 import type { DocumentNode, GraphQLSchema, OperationDefinitionNode, GraphQLError } from 'graphql';
 import { clientRoles, type ClientRole } from '#server/config/config.ts';
-import { badRequest } from '../execution/client-errors.ts';
+import { badRequest } from '../client-errors.ts';
 import { compileOperation, type OperationProgram } from '../execution/operation-program.ts';
 import type { FieldTraits } from '../resolvers/resolver.ts';
 import { responseKeyOf, rootFields } from './root-fields.ts';

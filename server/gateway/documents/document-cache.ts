@@ -3,7 +3,7 @@ import { LRUCache } from 'lru-cache';
 import { documentCacheBytes } from '#server/config/memory.ts';
 import { ownCopy } from '#server/graph/heap-bytes.ts';
 import { hashOfText } from '#server/graph/mix.ts';
-import { located } from '../execution/client-errors.ts';
+import { located } from '../client-errors.ts';
 import { CompiledDocument } from './compiled-document.ts';
 import { documentLinesMax, limitExceeded, documentLimitErrors, documentTokensMax } from './document-limits.ts';
 import { fieldConflicts } from './field-conflicts.ts';

@@ -5,7 +5,7 @@
 import { Kind, visit, type DocumentNode, type GraphQLError, type NameNode } from 'graphql';
 import { longTextBytesMax } from '#server/graph/limits.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import { requestError } from '../execution/client-errors.ts';
+import { requestError } from '../client-errors.ts';
 
 /** Values in a request, at any depth: each text, number, list and object is one. Texts and numbers in a list cost less, and count half. */
 export const inputValuesMax = 125_000;

@@ -1,7 +1,7 @@
 import { clientDocuments } from '#schema/client-documents.ts';
 import { isLinkDocument } from '#schema/link-documents.ts';
 import type { ClientRole } from '#server/config/config.ts';
-import { badRequest, requestError } from '../execution/client-errors.ts';
+import { badRequest, requestError } from '../client-errors.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { RememberedDocuments } from './remembered-documents.ts';
 

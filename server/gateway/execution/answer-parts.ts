@@ -3,7 +3,7 @@ import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { isPromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
 import type { Decision } from '../rules/decisions.ts';

@@ -15,7 +15,7 @@ import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolv
 import { connectionResolvers, edgeResolvers, jsonEdgeResolvers } from '../resolvers/connections.ts';
 import { unansweredFields } from '../resolvers/unanswered-fields.ts';
 import { SchemaErrors } from '#server/declarations/schema-errors.ts';
-import { scalars, referenceScalar } from './scalars.ts';
+import { scalars, referenceScalar } from '../resolvers/scalars.ts';
 
 /**
  * Builds the schema with its resolvers. Those of entity types and of their queries and mutations follow from the declarations, those of

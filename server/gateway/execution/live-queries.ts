@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Kind, OperationTypeNode, getArgumentValues, type ExecutionResult, type GraphQLSchema } from 'graphql';
-import { FairPool } from '#consensus/collections/fair-pool.ts';
+import { FairPool } from '#server/scheduling/fair-pool.ts';
 import { growingPauseMs } from '#consensus/collections/retry.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
@@ -12,10 +12,10 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inBackground, inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { JsonText, dataJson } from './answer-parts.ts';
-import { badRequest } from './client-errors.ts';
+import { badRequest } from '../client-errors.ts';
 import { LiveSharing, type Holders } from './live-sharing.ts';
 import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
-import { endedWith, ResultStream } from './result-stream.ts';
+import { endedWith, ResultStream } from '../result-stream.ts';
 import { reuses } from '../context/reuse.ts';
 import { estimatedBytes } from '../memory/estimates.ts';
 

@@ -5,11 +5,11 @@ import type { Consistency } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { TrackedRead } from '../context/call-reads.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import type { RequestDetails } from '../context/operation-context.ts';
+import type { RequestDetails } from '../operation/operation-context.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { checkCost } from '../documents/operation-cost.ts';
 import { checkRole } from '../rules/roles.ts';
-import { requestError } from './client-errors.ts';
+import { requestError } from '../client-errors.ts';
 import type { ResponseCacheKey } from './response-cache.ts';
 import type { Reuse } from '../context/reuse.ts';
 

@@ -11,7 +11,7 @@ import { stopClock } from '../testing/stopped-clock.ts';
 import { TestGateway } from '../testing/test-gateway.ts';
 import { BotControl } from '#server/modules/bot/bot-control.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import { OperationContext } from '../context/operation-context.ts';
+import { OperationContext } from '../operation/operation-context.ts';
 import { Reader } from '../context/reader.ts';
 import { executableSchema } from './executable-schema.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';

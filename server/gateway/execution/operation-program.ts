@@ -39,7 +39,7 @@ import { inputBytes, inputBytesMax } from '#server/graph/input-size.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { compiledValueBytes, type DocumentMemory } from '../documents/document-memory.ts';
 import { documentBytes } from '../memory/estimates.ts';
 import { fragmentOf } from '../documents/root-fields.ts';

@@ -4,7 +4,7 @@ import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
 import { buildSchema, execute, getOperationAST, parse, type OperationDefinitionNode } from 'graphql';
 import { expect, test, vi } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';
 import { Reader } from '../context/reader.ts';
 

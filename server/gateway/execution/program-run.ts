@@ -3,7 +3,7 @@ import { GraphQLError, locatedError, type FieldNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
 import { askingField } from '../context/asking-field.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from '../context/time-slices.ts';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import type { FieldInfo } from '../resolvers/resolver.ts';

@@ -9,7 +9,7 @@ import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-
 import type { SessionCheck } from '../context/module-services.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { lackOfRole } from '../rules/roles.ts';
-import type { Client, Identity, KnownClient } from './client.ts';
+import type { Client, Identity, KnownClient } from '../clients/client.ts';
 import { clientAt } from './client-addresses.ts';
 import { TokenVerifier, ownerOfSubject } from './json-web-tokens.ts';
 import { tokenProblems, type TokenProblem } from './reply.ts';

@@ -13,7 +13,7 @@ import { admitCaller } from '../rules/admit-caller.ts';
 import type { Access } from './access.ts';
 import type { Admission } from './admission.ts';
 import { clientAt } from './client-addresses.ts';
-import type { Client } from './client.ts';
+import type { Client } from '../clients/client.ts';
 import { commonHeaders, refuse, refuseWith, type Exchange } from './reply.ts';
 import { unanswered } from '../memory/memory-errors.ts';
 import { memoryOf } from './request-memory.ts';

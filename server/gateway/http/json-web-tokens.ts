@@ -5,7 +5,7 @@ import { clientRoles, type ClientRole } from '#server/config/config.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
-import type { KnownClient } from './client.ts';
+import type { KnownClient } from '../clients/client.ts';
 import type { TokenProblem } from './reply.ts';
 import { secretKeys } from './secret-keys.ts';
 

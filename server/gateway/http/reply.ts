@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
-import { rateLimitedMessage } from './rate-limit.ts';
+import { rateLimitedMessage } from '../clients/rate-limit.ts';
 import { originAdvice } from './refused-origins.ts';
 import type { Reservation } from '../memory/reservation.ts';
 

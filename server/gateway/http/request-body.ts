@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
-import { badRequest } from '../execution/client-errors.ts';
+import { badRequest } from '../client-errors.ts';
 import type { SentOperation } from '../execution/operation-engine.ts';
 import { estimatedBytes, parsedJsonBytes } from '../memory/estimates.ts';
 import { allowEviction, memoryOf, refuseForMemory, reserve } from './request-memory.ts';

@@ -1,9 +1,9 @@
 /** The options that a request has beside its document: a header over HTTP, `extensions.instaface` over WebSocket. */
 import type { GraphQLError } from 'graphql';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { badRequest } from '../execution/client-errors.ts';
+import { badRequest } from '../client-errors.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import { parseLogIndex, shown } from '../execution/scalars.ts';
+import { parseLogIndex, shown } from '../resolvers/scalars.ts';
 
 const none = 0 as LogIndex;
 

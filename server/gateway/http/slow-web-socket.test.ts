@@ -9,8 +9,8 @@ import { OperationEngine } from '../execution/operation-engine.ts';
 import { MemoryNode } from '../testing/memory-node.ts';
 import { noCounters, recordingLog } from '../testing/test-gateway.ts';
 import { Access } from './access.ts';
-import { RateLimit } from './rate-limit.ts';
-import { newClientCounts } from './client-counts.ts';
+import { RateLimit } from '../clients/rate-limit.ts';
+import { newClientCounts } from '../clients/client-counts.ts';
 import { SlowConsumers, behindMsMax } from './slow-consumers.ts';
 import { WebSocketEndpoint } from './web-socket-endpoint.ts';
 

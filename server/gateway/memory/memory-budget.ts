@@ -1,5 +1,5 @@
 /** Counts the memory of the work in flight: requests, streams, and answers until the clients have taken them. */
-import { ClientTally } from '#consensus/collections/fair-queue.ts';
+import { ClientTally } from '#server/scheduling/fair-queue.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { MemoryBudgetStats } from '#server/observability/metrics.ts';
 import { Holders, type Holder } from './holders.ts';

@@ -1,6 +1,6 @@
-import { FairPool } from '#consensus/collections/fair-pool.ts';
+import { FairPool } from '#server/scheduling/fair-pool.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import { endedWith } from '../execution/result-stream.ts';
+import { endedWith } from '../result-stream.ts';
 import { AnswerMemory } from './answer-memory.ts';
 import { noMemory } from './memory-errors.ts';
 import { memoryWaitMsMax, type Reservation } from './reservation.ts';

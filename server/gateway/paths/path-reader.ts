@@ -7,7 +7,7 @@ import type { AssociationStep } from '#server/graph/through-fields.ts';
 import { growth } from '../context/edges-after.ts';
 import type { LongWork } from '../context/long-work.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
 import { inverseOf } from '../rules/schema-history.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';

@@ -8,7 +8,7 @@ import { ordersIn } from '#server/graph/query/where.ts';
 import type { ThroughField } from '#server/graph/through-fields.ts';
 import { growth } from '../context/edges-after.ts';
 import { andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
 import { filterableOf, statedConditions, type SchemaOfList } from '../resolvers/filterable.ts';
 import type { ListArguments } from '../resolvers/list-plan.ts';

@@ -9,7 +9,7 @@ import { absentValue, indexValue, valueForm, valueOfEntity } from '#server/graph
 import { associated, propertyNamed, type Filterable } from '#server/graph/query/where.ts';
 import { planned } from '../context/explain-lists.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { numberIn } from './connections.ts';
 import { conditionsForReader } from './caller-in-where.ts';
 import { available, tooMany, type RowList } from './filtered-list.ts';

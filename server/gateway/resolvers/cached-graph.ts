@@ -6,7 +6,7 @@ import type { ScannedGraph } from '#server/graph/query/scan.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
 import type { EntryIds } from '../context/ids-cache.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 
 /** Thrown to end a loop that lacks a value or takes too long. It is made once, since a new error costs more than the loop. */
 export const loopEnded = new Error('the loop cannot go on');

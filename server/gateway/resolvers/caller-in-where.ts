@@ -14,8 +14,8 @@ import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { IsCaller, type Where } from '#server/graph/query/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { oncePerRun } from '../context/once-per-run.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import { oncePerRun } from '../operation/once-per-run.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { idOfCaller, personOfCaller } from '../rules/id-of-caller.ts';
 import { withTraits, type Resolver } from './resolver.ts';
 

@@ -12,7 +12,7 @@ import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { associationTypeName } from '#server/graph/schema-names.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { estimatedBytes } from '../memory/estimates.ts';
 import { boundedList, declaredAssociation, declaredEntity } from './arguments.ts';
 import { StreamEnd, type ResolverMap, type StreamEvent } from './resolver.ts';

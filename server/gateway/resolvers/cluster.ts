@@ -25,7 +25,7 @@ import type {
 import { clusterEventKinds } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { boundedList } from './arguments.ts';
 import { StreamEnd, type Resolver, type ResolverMap, type StreamEvent, withTraits, forOperators } from './resolver.ts';
 

@@ -6,7 +6,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { planned, type ExplainedLists } from '../context/explain-lists.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { mapKeepingErrors, type GraphReader } from '../context/reader.ts';
 import { answered } from '../rules/visible-queries.ts';
 import { pageLength } from './arguments.ts';

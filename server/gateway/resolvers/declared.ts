@@ -23,7 +23,7 @@ import {
   typeNamed,
 } from '#server/graph/schema-names.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import type { ResolverMap } from './resolver.ts';

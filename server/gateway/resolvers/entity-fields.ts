@@ -21,7 +21,7 @@ import {
 } from '#server/graph/schema-names.ts';
 import { isTextReference, textIn, textReferences, withTexts, type TextReference } from '#server/graph/long-texts.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';

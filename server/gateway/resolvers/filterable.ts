@@ -5,7 +5,7 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { mayBeShortened } from '#server/graph/query/sorted-text.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { idOfType } from './arguments.ts';
 
 export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;

@@ -27,7 +27,7 @@ import { propertyName } from '#server/graph/schema-names.ts';
 import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
 import { conditionsForReader } from './caller-in-where.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';

@@ -6,7 +6,7 @@ import { createdIn } from '#server/graph/identifiers.ts';
 import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 
 /** The cursor for the present position of the entry that such a cursor stands for. Other cursors stay as they are. */
 export function presentCursor(context: OperationContext, list: IndexedList, cursor: string): MaybePromise<string> {

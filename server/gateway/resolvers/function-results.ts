@@ -11,7 +11,7 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
-import { scalars } from '../execution/scalars.ts';
+import { scalars } from './scalars.ts';
 import type { ResolverMap } from './resolver.ts';
 
 /** The value for one run of an operation. Its entities are read then, with the rights of the client. */

@@ -14,7 +14,7 @@ import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { documentBytes } from '../memory/estimates.ts';
 import { checkIsMe } from './caller-in-where.ts';
 import type { ConnectionArguments } from './connections.ts';

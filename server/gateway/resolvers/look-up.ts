@@ -8,7 +8,7 @@ import { oncePer } from '#server/graph/once-per.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
 import { hasKeysOf } from '#server/graph/stored-schema.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
 import { entityByValue } from './queries.ts';
 import type { Resolver } from './resolver.ts';

@@ -12,7 +12,7 @@ import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Where } from '#server/graph/query/where.ts';
 import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
 import { personOfClient, withCaller } from './caller-in-where.ts';
 import { entitiesOf } from './connections.ts';

@@ -15,7 +15,7 @@ import { anyOf, isNever, never, stepsIn } from '#server/graph/rules/logic.ts';
 import { widthMax, type ThroughField, type ThroughPath, type ThroughStep } from '#server/graph/through-fields.ts';
 import { planned } from '../context/explain-lists.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import { isIntact } from '../rules/schema-history.ts';
 import { Aggregation } from './aggregation.ts';

@@ -12,7 +12,7 @@ import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import type { PropertyOwner } from '#server/graph/stored-schema.ts';
 import { allOf } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { entitiesOf } from './connections.ts';
 import { readPage } from './pages.ts';
 import { checkPageLength, refuseOtherSchemas } from './purge.ts';

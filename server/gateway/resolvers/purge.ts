@@ -7,7 +7,7 @@ import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { associationName, isOwnAssociationName, typeNamed } from '#server/graph/schema-names.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { allOfType, entitiesOf } from './connections.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
 

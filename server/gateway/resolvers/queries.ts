@@ -17,7 +17,7 @@ import { comparePositions, decodeCursor, decodeGlobalId } from '#server/graph/op
 import { orderOfPage } from '#server/graph/query/page-of-list.ts';
 import { associationTypeName, toSchemaNames, typeNamed } from '#server/graph/schema-names.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
 import {

@@ -5,7 +5,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { Command, Operation } from '#server/graph/evaluation/command.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 
 /** What a resolver learns of its field. Compiled operations (`operation-program.ts`) give no more, a whole path only to root fields, and the variables
  * only to fields whose arguments have some. */

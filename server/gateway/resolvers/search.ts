@@ -15,7 +15,7 @@ import {
   type FindPosition,
 } from '#server/graph/query/word-search.ts';
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
 import { checkIsMe, conditionsForReader } from './caller-in-where.ts';
 import { filterableOf, statedConditions } from './filterable.ts';

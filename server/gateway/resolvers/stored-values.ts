@@ -12,7 +12,7 @@ import { listLengthMax } from '#server/graph/limits.ts';
 import { storedValuesOf } from '#server/graph/schema-change/read-stored-values.ts';
 import { edgesPerReadMax, idsPerReadMax, type StoredValues } from '#server/graph/schema-change/stored-values.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { OperationContext } from '../context/operation-context.ts';
+import type { OperationContext } from '../operation/operation-context.ts';
 import type { GraphReader } from '../context/reader.ts';
 import type { FieldResolvers } from './resolver.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { EventDetails } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import type { Results } from '../execution/result-stream.ts';
+import type { Results } from '../result-stream.ts';
 import { at, TestGateway, type Data } from '../testing/test-gateway.ts';
 import { changesAtOnceMax } from './changes.ts';
 

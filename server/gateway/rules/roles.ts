@@ -1,5 +1,5 @@
 import { clientRoles, type ClientRole } from '#server/config/config.ts';
-import { requestError } from '../execution/client-errors.ts';
+import { requestError } from '../client-errors.ts';
 
 /** Throws GraphQLError (FORBIDDEN, status 403) if an operation needs a higher role than the client's. */
 export function checkRole(needed: ClientRole, role: ClientRole): void {

@@ -2,7 +2,7 @@
 // several people subscribe to one node in memory. Each hidden change is followed by a visible one, so no test has to wait for the absence
 // of an event.
 import { beforeEach, expect, test } from 'vitest';
-import type { Results } from '../execution/result-stream.ts';
+import type { Results } from '../result-stream.ts';
 import { clubSchema } from '../testing/club-schema.ts';
 import { TestGateway, textAt } from '../testing/test-gateway.ts';
 

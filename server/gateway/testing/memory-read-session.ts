@@ -1,4 +1,4 @@
-import { noClient } from '#consensus/collections/fair-queue.ts';
+import { noClient } from '#server/scheduling/fair-queue.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';

@@ -15,7 +15,7 @@ import { executableSchema } from '../execution/executable-schema.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { OperationExecutor } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import type { ResultStream } from '../execution/result-stream.ts';
+import type { ResultStream } from '../result-stream.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { newClientCounts } from '#server/gateway/http/client-counts.ts';
-import { rateLimitsOfModules } from '#server/gateway/http/rate-limit.ts';
+import { newClientCounts } from '#server/gateway/clients/client-counts.ts';
+import { rateLimitsOfModules } from '#server/gateway/clients/rate-limit.ts';
 import { AccountLimits } from './account-limits.ts';
 
 const email = 'ada@example.org';

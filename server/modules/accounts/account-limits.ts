@@ -4,7 +4,7 @@ import { foldedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
-import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
+import type { RateLimit } from '#server/gateway/clients/rate-limit.ts';
 
 export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
   readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;

@@ -1,5 +1,5 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
-import { FairPool } from '#consensus/collections/fair-pool.ts';
+import { FairPool } from '#server/scheduling/fair-pool.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { argon2id, type Argon2Input } from './argon2.ts';
 

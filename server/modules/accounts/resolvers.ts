@@ -9,7 +9,7 @@ import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import { hashCommand, type PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { canonicalJson } from '#server/graph/json.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
-import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
+import { storedCommand, type OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';

@@ -13,7 +13,7 @@ import { ownCopy } from '#server/graph/heap-bytes.ts';
 import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { KnownClient } from '#server/gateway/http/client.ts';
+import type { KnownClient } from '#server/gateway/clients/client.ts';
 import type { AccountTokens, TokenUse } from './account-tokens.ts';
 import type { People, PeopleOptions } from './people.ts';
 

@@ -1,5 +1,5 @@
 import type { MutationReportBotArgs, MutationSetBotArgs } from '#schema/generated/server.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { forOperators, withTraits } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';

@@ -1,7 +1,7 @@
 /** The process that decodes pictures. See `decoder.ts`. */
 import { readFile } from 'node:fs/promises';
 import type { Metadata, Sharp } from 'sharp';
-import { callsOver } from '#consensus/collections/process-calls.ts';
+import { callsOver } from '#server/scheduling/process-calls.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
 import { markAsExpendable } from '#server/observability/expendable-process.ts';
 import { lackOfMemory, outOfMemorySignal } from './decoder-limits.ts';

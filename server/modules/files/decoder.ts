@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { extname, join } from 'node:path';
 import type { BirpcReturn } from 'birpc';
-import { callsOver } from '#consensus/collections/process-calls.ts';
+import { callsOver } from '#server/scheduling/process-calls.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decoderBytesFor, lackOfMemory, outOfMemorySignal } from './decoder-limits.ts';
 import type { Decoded, DecoderCalls, DecoderTask } from './decoder-process.ts';

@@ -4,7 +4,7 @@ import { builtInName, presentName } from '#server/declarations/later-files.ts';
 import { isEntityType, itemOf, namedType } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { entityResolvers } from '#server/gateway/resolvers/entity-fields.ts';
 import { joined, type FieldInfo, type Resolver, type ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { Declarations } from '#server/graph/declarations.ts';

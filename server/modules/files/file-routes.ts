@@ -1,8 +1,8 @@
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
-import type { KnownClient } from '#server/gateway/http/client.ts';
+import type { KnownClient } from '#server/gateway/clients/client.ts';
 import { hasEntityTag } from '#server/gateway/http/entity-tags.ts';
 import { allowSlowBody, replyJson } from '#server/gateway/http/public-port.ts';
-import { rateLimitedMessage, type RateLimit } from '#server/gateway/http/rate-limit.ts';
+import { rateLimitedMessage, type RateLimit } from '#server/gateway/clients/rate-limit.ts';
 import { replyFile } from '#server/gateway/http/reply-file.ts';
 import { refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
 import { dropBody } from '#server/gateway/http/dropped-body.ts';

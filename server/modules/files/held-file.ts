@@ -1,6 +1,6 @@
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import { oncePerRun } from '#server/gateway/context/once-per-run.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import { oncePerRun } from '#server/gateway/operation/once-per-run.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Dimensions } from './picture-sizes.ts';
 import { readFileEntity } from './file-server.ts';

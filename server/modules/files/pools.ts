@@ -1,5 +1,5 @@
 /** The pools that bound the work on files. They reject with OVERLOADED. */
-import { FairPool } from '#consensus/collections/fair-pool.ts';
+import { FairPool } from '#server/scheduling/fair-pool.ts';
 import { GraphError } from '#server/graph/errors.ts';
 
 /** For uploads or downloads. None of them waits. */

@@ -1,6 +1,6 @@
 import type { QueryImportMarksArgs, QueryTidiedKeysArgs } from '#schema/generated/server.ts';
 import { allOf, andThen } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import type { Resolver } from '#server/gateway/resolvers/resolver.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';

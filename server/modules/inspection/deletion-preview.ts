@@ -1,6 +1,6 @@
 import type { DeletionPreview, EntitiesOfType } from '#schema/generated/server.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { dependentsOn, constrains } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';

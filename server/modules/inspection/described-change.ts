@@ -1,7 +1,7 @@
 /** Turns the change about which `why` is asked into the operations of the mutation that would make it. */
 import { coerceInputValue, getNamedType, isInputObjectType, type GraphQLSchema } from 'graphql';
 import type { DeclaredWhyArgs } from '#schema/generated/server.ts';
-import { storedCommand } from '#server/gateway/context/operation-context.ts';
+import { storedCommand } from '#server/gateway/operation/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
 import { describedTypes } from '#server/gateway/resolvers/declared.ts';
 import type { FieldTraits } from '#server/gateway/resolvers/resolver.ts';

@@ -1,6 +1,6 @@
 /** Tells why a client may or may not create an entity, or add or remove an association. The verdicts are those of a dry run. */
 import { waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { Command, EntityReference } from '#server/graph/evaluation/command.ts';

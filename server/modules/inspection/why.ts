@@ -2,7 +2,7 @@
 import type { GraphQLSchema } from 'graphql';
 import type { DeclaredWhyArgs } from '#schema/generated/server.ts';
 import { waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import type { Actor } from '#server/gateway/rules/actors.ts';
 import { ReadAuthorizer } from '#server/gateway/rules/read-authorizer.ts';
 import type { Entity } from '#server/graph/entity.ts';

@@ -1,7 +1,7 @@
 /** The lines of a download. Names and values are those that queries show. */
 import type { AssociationLine, EntityLine } from '#schema/graph-lines.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { readableOfEdge } from '#server/gateway/resolvers/connections.ts';
 import { readTexts } from '#server/gateway/resolvers/entity-fields.ts';
 import type { Association, Entity, JsonValue, Properties } from '#server/graph/entity.ts';

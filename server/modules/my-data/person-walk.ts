@@ -1,7 +1,7 @@
 /** Finds what the deletion of a person would remove, as far as the reader shows it. */
 import { LRUCache } from 'lru-cache';
 import { allOf } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { readPage, type Page } from '#server/gateway/resolvers/pages.ts';
 import {
   associationsFrom,

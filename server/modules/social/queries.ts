@@ -8,7 +8,7 @@ import type {
 import { isQueryCut } from '#server/graph/query/search-words.ts';
 import { planned } from '#server/gateway/context/explain-lists.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
 import { followEntities } from '#server/gateway/resolvers/changes.ts';
 import { isPartial, entitiesOf } from '#server/gateway/resolvers/connections.ts';

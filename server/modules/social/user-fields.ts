@@ -12,7 +12,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { andThen, allOf, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import type { Position } from '#server/gateway/paths/entries.ts';
 import { ThroughList, type ThroughEdge } from '#server/gateway/paths/through-list.ts';
 import { cursorOf, idOfType, pageLength } from '#server/gateway/resolvers/arguments.ts';

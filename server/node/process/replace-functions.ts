@@ -1,6 +1,6 @@
 /** `up` gives a node other functions over the channel between their processes. No port leads to this. */
 import type { ChildProcess } from 'node:child_process';
-import { callsOver } from '#consensus/collections/process-calls.ts';
+import { callsOver } from '#server/scheduling/process-calls.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 
 /** The errors of the code, and none if the node uses it. Null: the node does not serve, and needs a restart instead. */

@@ -1,4 +1,4 @@
-import { andThen, isPromise } from './maybe-promise.ts';
+import { andThen, isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from './operation-context.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { ClientRole } from '#server/config/config.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
-import type { TokenProblem } from './reply.ts';
+import type { TokenProblem } from '../http/reply.ts';
 
 /** The client that sends a request. If its token is missing or rejected, `role` is null and `problem` is the reason. An error: the token could not be checked. */
 export type Client = KnownClient | (Identity & { readonly role: null; readonly problem: TokenProblem | GraphError });

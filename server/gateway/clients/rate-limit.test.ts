@@ -7,7 +7,7 @@ import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/serv
 import type { GatewayConfig } from '../gateway-config.ts';
 import { RateLimit } from './rate-limit.ts';
 import { newClientCounts } from './client-counts.ts';
-import { clientAt } from './client-addresses.ts';
+import { clientAt } from '../http/client-addresses.ts';
 import { OpenLimit } from './open-limit.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 
