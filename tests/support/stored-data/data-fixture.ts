@@ -5,12 +5,7 @@ import { askForData } from '../cluster/cluster-process.ts';
 import { contentsQuery, photosQuery, type GraphContents } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 
-/**
- * `v0.1` was written by commit c0ffbdd, `log-2` by 59018cc, which changed the formats of log and identity, `log-2-search` by 78c7983, which
- * added tables for search and indexes to the database, `accounts` by f009438d (0.2.1), `archive` by 6af94b90 (0.3.0),
- * `pictures` by 5e171213 (0.4.0), `strict` by 467c0c29 (0.5.0), `files` by 2beeab39 (0.6.0), `triggers` by a0fa8c81 (0.7.0),
- * and `jobs` by 8b5b4738 (0.8.0). `write-fixture.ts` describes their contents.
- */
+/** `tests/fixtures/README.md` says which release wrote each. */
 export const fixtureNames = [
   'v0.1',
   'log-2',
@@ -31,7 +26,7 @@ export const formerRelease: FixtureName = 'jobs';
 /** A data folder written by an earlier version, with the program of that version and the answers of its API. */
 export interface DataFixture {
   readonly data: string;
-  /** An archive for `unpackProgram`. */
+  /** An archive for `unpackProgram`. Only the releases whose programs are run have one. */
   readonly program: string;
   /** The types that its program declared in addition to the built-in ones, for `copyProgram`. */
   readonly schemaFiles: Readonly<Record<string, string>>;
