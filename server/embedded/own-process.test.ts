@@ -8,7 +8,6 @@ import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { programFolder } from '#server/config/program-folder.ts';
-import { newFolder } from './testing/app-with-functions.ts';
 
 const library = pathToFileURL(join(programFolder, 'dist', 'library.js')).href;
 
@@ -43,7 +42,7 @@ test.each(['{ memory: true }', "{ data: 'data', port: 0 }"])(
 test.each(['--watch main.mjs', '--input-type=module -e import("./main.mjs")'])(
   'with `node %s` functions and jobs run, and the log has the error of a job',
   async (words) => {
-    const cwd = newFolder();
+    const cwd = testFolder();
     const files = {
       'instaface.graphql': 'type Note @entity { text: String }',
       'instaface.functions.mjs': `export async function tell() { throw new Error('the mailbox is full'); }`,

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { createConnection } from 'mysql2/promise';
 import { beforeAll, expect, it } from 'vitest';
-import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { newFolder } from '#tests/functions/app-with-functions.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, Effect } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { basename } from 'node:path';
 import { chromium } from 'playwright-core';
 import { expect, onTestFinished, test } from 'vitest';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { findChromium } from './chromium.ts';
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { findChromium, launch, openPage } from './chromium.ts';
 

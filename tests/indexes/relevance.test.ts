@@ -1,7 +1,7 @@
 // Goal: an app finds its articles by any of their words, the most relevant first, and learns nothing about hidden ones.
 import { describe, expect, test } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
-import { appWith, change, codeOf, newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, codeOf, newFolder } from '#tests/functions/app-with-functions.ts';
 import { encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { RightQuestion } from '#server/embedded/start.ts';
 import { headersOf, servePeople, tokenOf } from '#server/gateway/testing/served-people.ts';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import { served, toggleDeletion } from '#server/gateway/testing/changing-rights.ts';
 import { TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
 import { startWithRules } from './graph-with-rules.ts';

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Kind } from 'graphql';
 import { expect, test } from 'vitest';
-import { appWith, change } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change } from '#tests/functions/app-with-functions.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';

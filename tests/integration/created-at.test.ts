@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
-import { change, codeOf, newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { change, codeOf, newFolder } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { exportTable } from '#server/import-export/transfer/export-table.ts';

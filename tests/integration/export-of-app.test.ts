@@ -6,7 +6,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { appWith, change, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { waitFor } from '#tests/support/wait.ts';
 

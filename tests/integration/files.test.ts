@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import type { Graph } from '#server/embedded/start.ts';
-import { appWith, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { download, photo } from '#server/modules/files/testing/photos.ts';
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 

@@ -1,6 +1,6 @@
 // Goal: no change gives the right to make it, by whichever route it comes, and changes that found each other in some order still work.
 import { beforeEach, expect, test } from 'vitest';
-import { appWith, change, codeOf, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit } from '#tests/functions/app-with-functions.ts';
 import { startWithRules } from './graph-with-rules.ts';
 
 interface Rules {

@@ -1,6 +1,6 @@
 // Goal: the examples of rights and filtered lists in the manual do what it says. Method: each is the body of a mutation.
 import { beforeEach, expect, test } from 'vitest';
-import { appWith, change, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, setFunctionTimeLimit } from '#tests/functions/app-with-functions.ts';
 import { examplesOf } from '#tests/manual/examples.ts';
 
 function exampleOf({ chapter, language }: Readonly<Record<'chapter' | 'language', string>>, part: string): string {

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
 
 const schema = `

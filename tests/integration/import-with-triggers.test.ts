@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { importMarkProperty } from '#server/graph/entity.ts';
 import { migrateCommand } from '#server/command-line/migrate-command.ts';
-import { appWith, change, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 

@@ -6,7 +6,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { typesCommand } from '#server/command-line/check-command.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { appWith, change, codeOf, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change, codeOf, setFunctionTimeLimit } from '#tests/functions/app-with-functions.ts';
 import { startWithRules } from './graph-with-rules.ts';
 
 const types = (ofPost = '@access(create: ["author and may(member, group)"])') => `

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import type { Graph } from '#server/embedded/start.ts';
-import { change, codeOf, newFolder, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
+import { change, codeOf, newFolder, setFunctionTimeLimit } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { startWithRules } from './graph-with-rules.ts';

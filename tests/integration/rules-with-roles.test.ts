@@ -1,7 +1,7 @@
 // Goal: rules about memberships hold where their keys cannot be trusted, and the short spellings mean what the manual says.
 import { expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { appWith, codeOf } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, codeOf } from '#tests/functions/app-with-functions.ts';
 import { startWithRules } from './graph-with-rules.ts';
 
 const unique = '@unique(fields: ["group", "person"])';

@@ -8,7 +8,7 @@ import { connect } from '#server/client/client.ts';
 import { storedData } from '#server/cluster/read-view/stored-data.ts';
 import { valuesAt } from '#server/command-line/cluster-values.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
-import { codeOf } from '#server/embedded/testing/app-with-functions.ts';
+import { codeOf } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { accumulatorPrefix } from '#server/graph/computed/accumulator.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import { tryImport } from '#server/import-export/transfer/import-file.ts';
 import { CommandProcess } from '#tests/support/command-process.ts';
 

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { purgeCommand } from '#server/command-line/purge-command.ts';
-import { appWith, codeOf } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, codeOf } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';

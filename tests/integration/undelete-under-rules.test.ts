@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { appWith, change } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith, change } from '#tests/functions/app-with-functions.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { archiveSite } from '#tests/support/archive-site.ts';

@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
-import { change, codeOf, newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { change, codeOf, newFolder } from '#tests/functions/app-with-functions.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { exportTable } from '#server/import-export/transfer/export-table.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';

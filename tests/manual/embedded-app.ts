@@ -1,7 +1,7 @@
 // An app with the type `Person` of `instaface init`, in the process of the test.
 import { expect } from 'vitest';
 import type { Graph } from '#server/embedded/start.ts';
-import { appWith } from '#server/embedded/testing/app-with-functions.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
 import type { Page } from './page.ts';
 
 /** Its schema must have no warnings. */

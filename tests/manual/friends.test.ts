@@ -1,6 +1,6 @@
 // Goal: the guide's friendships behave as it says. Method: all its examples are one app, in a graph of this process.
 import { expect, test } from 'vitest';
-import { codeOf, setFunctionTimeLimit } from '#server/embedded/testing/app-with-functions.ts';
+import { codeOf, setFunctionTimeLimit } from '#tests/functions/app-with-functions.ts';
 import { startApp } from './embedded-app.ts';
 import { describePage } from './page.ts';
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { typesCommand } from '#server/command-line/check-command.ts';
-import { change, codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { change, codeOf, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { batch, startApp } from './embedded-app.ts';
 import { root } from './examples.ts';
 import { Page } from './page.ts';

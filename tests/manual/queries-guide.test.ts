@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { codeOf, countOnlyProcessorTime } from '#server/embedded/testing/app-with-functions.ts';
+import { codeOf, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { marketplaceOf, startApp } from './embedded-app.ts';
 import { newMachine } from './machine.ts';
 import { describePage, Page } from './page.ts';

@@ -1,6 +1,6 @@
 // Goal: the types of the guides do what these say. Method: an embedded graph with all their blocks, and a node from the package for the commands.
 import { expect, test } from 'vitest';
-import { codeOf } from '#server/embedded/testing/app-with-functions.ts';
+import { codeOf } from '#tests/functions/app-with-functions.ts';
 import { marketplaceOf, startApp } from './embedded-app.ts';
 import { newMachine } from './machine.ts';
 import { describePage, Page } from './page.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { migrateCommand } from '#server/command-line/migrate-command.ts';
-import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const schema = `

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const schema = 'type Item @entity { rank: Int @index } extend type Query { best: Int @async(live: true) }';

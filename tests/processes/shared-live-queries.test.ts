@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { newFolder } from '#server/embedded/testing/app-with-functions.ts';
+import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { metricOf } from '#tests/support/cluster/preloading.ts';
 import { waitFor } from '#tests/support/wait.ts';

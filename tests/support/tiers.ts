@@ -2,7 +2,7 @@
 export const tiers = ['static', 'quick', 'ci', 'full'] as const;
 export type Tier = (typeof tiers)[number];
 
-const foldersOfCi = /^(server\/embedded|tests\/(indexes|integration|product|releases|simulation))\//;
+const foldersOfCi = /^(server\/embedded|tests\/(functions|indexes|integration|product|releases|simulation))\//;
 
 /** `path`: from the root of the project, with forward slashes. */
 export function tierOf(path: string): Tier {
