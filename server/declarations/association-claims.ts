@@ -1,5 +1,5 @@
 import { Kind, type FieldDefinitionNode, type ConstDirectiveNode } from 'graphql';
-import { locationOf, namedType, directiveValue } from './type-nodes.ts';
+import { locationOf, namedType, directiveValue, isRequired } from './type-nodes.ts';
 import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, DeclaredProperties, Declarations } from '#server/graph/declarations.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -27,6 +27,7 @@ export function joinClaims(
       stated.set(claim.type, {
         ...claim,
         fromType: joinTypes([...typesIn(before?.fromType ?? claim.fromType), claim.fromType]),
+        ...(before && claim.isNullable && { isNullable: before.isNullable === true }),
       });
   }
   for (const claim of stated.values()) shareProperties(stated, claim, errors);
@@ -101,12 +102,12 @@ function fromTo({ fromType, toType }: AssociationClaim): string {
   return `from ${typesIn(fromType).join(' and ')} to ${typesIn(toType).join(' and ')}`;
 }
 
-/** Whether the association is required (`!` after the field's type), and what happens when its target is deleted (`onDelete`). */
+/** Whether the association is required, and what happens when its target is deleted (`onDelete`). */
 export function rulesOf(
   claim: AssociationClaim,
   directive: ConstDirectiveNode,
   errors: SchemaErrors,
-): Pick<AssociationDeclaration, 'required' | 'onDelete'> {
+): Pick<AssociationDeclaration, 'required' | 'isNullable' | 'onDelete'> {
   const { node, fromType, toType: types, inverse } = claim;
   // The type as written in the schema. It may be a union or an interface.
   const toType = claim.single ? namedType(node.type).name.value : typesIn(types).join(' or ');
@@ -121,23 +122,28 @@ export function rulesOf(
       );
     return {};
   }
-  const required = node.type.kind === Kind.NON_NULL_TYPE;
+  const required = isRequired(node);
+  const isNullable = node.type.kind !== Kind.NON_NULL_TYPE;
+  const [fault, remedy] = isNullable
+    ? ['cannot be required', 'leave out its @constraint']
+    : ['must be nullable', `write ${name}: ${toType}`];
   if (required && fromType === types && inverse !== null)
-    errors.add(
-      node,
-      `${name} must be nullable, since the first ${toType} cannot lead to another one: write ${name}: ${toType}`,
-    );
+    errors.add(node, `${name} ${fault}, since the first ${toType} cannot lead to another one: ${remedy}`);
   else if (required && inverse === null)
     errors.add(
       node,
-      `${name} must be nullable, since the ${toType} may be missing or deleted: write ${name}: ${toType}, or name an inverse, by which it is enforced`,
+      `${name} ${fault}, since the ${toType} may be missing or deleted: ${remedy}, or name an inverse, by which it is enforced`,
     );
   else if (stated !== null && inverse === null)
     errors.add(node, `${name} needs an inverse for onDelete: by it, a deleted ${toType} leads to the ${fromType}`);
   if (required && stated === 'DETACH')
     errors.add(node, `a ${fromType} cannot be without its ${name}: onDelete must be CASCADE or RESTRICT`);
   const onDelete = stated === 'CASCADE' || stated === 'RESTRICT' ? stated : required ? 'RESTRICT' : null;
-  return { ...(required ? { required } : {}), ...(onDelete === null ? {} : { onDelete }) };
+  return {
+    ...(required ? { required } : {}),
+    ...(required && isNullable ? { isNullable } : {}),
+    ...(onDelete === null ? {} : { onDelete }),
+  };
 }
 
 /** Rejects a list whose entities and associations have an indexed property of the same name: `where` and `orderBy` name both alike. */

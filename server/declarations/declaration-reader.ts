@@ -2,7 +2,7 @@ import { Kind, print, valueFromASTUntyped } from 'graphql';
 import type { ASTNode, ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { memberTypes } from './expand-interfaces.ts';
 import { builtInName } from './later-files.ts';
-import { directiveOf, namedType, itemOf, directiveValue, isEntityType } from './type-nodes.ts';
+import { directiveOf, namedType, itemOf, directiveValue, isEntityType, isRequired } from './type-nodes.ts';
 import {
   isLongProperty,
   propertyKinds,
@@ -179,7 +179,7 @@ export class DeclarationReader {
       ...(reference && { reference }),
       list: item !== null,
       ...(values === undefined ? {} : { values }),
-      required: field.type.kind === Kind.NON_NULL_TYPE,
+      required: isRequired(field),
       defaultValue:
         value === undefined ? undefined : (valueFromASTUntyped(value) as PropertyDeclaration['defaultValue']),
       ...(this.#hasIndex(field, kind) ? { isIndexed: true } : {}),

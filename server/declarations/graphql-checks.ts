@@ -82,7 +82,9 @@ export function checkTypes(typeDefs: DocumentNode): void {
 function adviceOnField({ nodes = [] }: GraphQLError, { definitions }: DocumentNode): string {
   const fields = definitions.flatMap((each) => (each.kind === Kind.OBJECT_TYPE_DEFINITION && each.fields) || []);
   const hasRule = fields.some((field) => field.type === nodes[1] && directiveOf(field, 'access') !== undefined);
-  return hasRule ? ' With @access, it is null for those who may not read it: leave out the ! in the interface.' : '';
+  return hasRule
+    ? ' With @access, it is null for those who may not read it: replace the ! in the interface with @constraint(required: true).'
+    : '';
 }
 
 /**

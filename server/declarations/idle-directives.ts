@@ -14,7 +14,7 @@ import { KnownDefinitions } from './typed/known-definitions.ts';
 /** The kinds of fields, each in words and with the directives that are read there. */
 const places = {
   property: ['a property', 'access computed constraint default deny index intended search subject unique was'],
-  association: ['an association', 'access association deny intended was'],
+  association: ['an association', 'access association constraint deny intended was'],
   through: ['a list with @through', 'access deny intended through'],
   ofAssociation: ['a property of associations', 'constraint default index was'],
   mutation: ['a mutation', 'access deny visitors async'],

@@ -118,6 +118,11 @@ test.each([
   ['size: String @constraint(minLength: 1.5)', 'minLength of @constraint must be a whole number, not 1.5'],
   ['size: Int @default(value: 1) @constraint(min: 2)', '@default.size must be at least 2, not 1'],
   ['cities: [City!]! @association(type: "x") @constraint(min: 2)', 'since it is not a property'],
+  ['on: City @constraint(required: true, min: 2)', 'since it is not a property'],
+  ['cities: [City!] @constraint(required: true)', 'since required is for properties and single associations'],
+  ['size: Int! @constraint(required: false)', 'since its ! makes it required'],
+  ['size: Int @constraint(required: "true")', 'since required must be true or false'],
+  ['on: City @constraint(required: true)', 'on cannot be required, since the first City cannot lead to another one'],
   [
     'on: City @association(type: "x", properties: "On") }\ntype On {\na: Int @default(value: 1) @constraint(min: 2)',
     '@default.a must be at least 2',

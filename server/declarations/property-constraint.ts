@@ -11,7 +11,11 @@ export function withConstraint(
   property: PropertyDeclaration | null,
   errors: SchemaErrors,
 ): PropertyDeclaration | null {
-  const directive = directiveOf(field, 'constraint');
+  const stated = directiveOf(field, 'constraint');
+  const wrongRequirement = stated && requirementProblemOf(field, stated, property);
+  if (stated && wrongRequirement)
+    errors.add(stated, `${field.name.value} cannot have this @constraint, since ${wrongRequirement}`);
+  const directive = limitsOf(field);
   if (directive === undefined) return property;
   const constraint = { ...numbersIn(directive), ...typesIn(directive) };
   const wrong = property === null ? 'it is not a property' : problemOf(property, directive, constraint);
@@ -19,11 +23,39 @@ export function withConstraint(
   return property && { ...property, constraint };
 }
 
+/**
+ * The `@constraint` of a field without its `required`. Undefined: it states nothing else. `required` is read as a `!` is,
+ * so both give the same inputs and the same digest.
+ */
+export function limitsOf(field: FieldDefinitionNode): ConstDirectiveNode | undefined {
+  const directive = directiveOf(field, 'constraint');
+  if (directive === undefined || directiveValue(directive, 'required') === undefined) return directive;
+  const limits = (directive.arguments ?? []).filter(({ name }) => name.value !== 'required');
+  return limits.length === 0 ? undefined : { ...directive, arguments: limits };
+}
+
+/** Why `required` does not fit the field. Null: it fits, or is not stated. */
+function requirementProblemOf(
+  field: FieldDefinitionNode,
+  directive: ConstDirectiveNode,
+  property: PropertyDeclaration | null,
+): string | null {
+  const value = directiveValue(directive, 'required');
+  if (value === undefined) return null;
+  if (value.kind !== Kind.BOOLEAN) return 'required must be true or false';
+  // The expansion has given each list of associations its arguments.
+  const isSingle = directiveOf(field, 'association') !== undefined && (field.arguments ?? []).length === 0;
+  if (property === null && !isSingle) return 'required is for properties and single associations';
+  return !value.value && field.type.kind === Kind.NON_NULL_TYPE ? 'its ! makes it required' : null;
+}
+
 /** Why the constraint does not fit the field of an input. Null: it fits. */
 export function inputConstraintProblem(
   { name, type }: InputValueDefinitionNode,
   directive: ConstDirectiveNode,
 ): string | null {
+  if (directiveValue(directive, 'required') !== undefined)
+    return 'required is for properties and single associations: an input or an argument takes a !';
   const field = { name: name.value, kind: namedType(type).name.value, list: itemOf(type) !== null };
   return problemOf(field, directive, numbersIn(directive));
 }
@@ -64,7 +96,7 @@ function problemOf(
   const { name, kind, values } = property;
   const isNumber = kind === 'Int' || kind === 'Float';
   const isText = (kind === 'String' || kind === 'ID') && values === undefined;
-  if (given.length === 0) return `it states none of ${constraintBounds.join(', ')}, maxItems`;
+  if (given.length === 0) return `it states none of ${constraintBounds.join(', ')}, maxItems, required`;
   if (constraint.maxItems !== undefined && !property.list) return 'maxItems is for lists';
   if ((constraint.maxItems ?? 1) < 1) return 'no value could meet it';
   const ofValues = given.filter((argument) => argument.name.value !== 'maxItems');

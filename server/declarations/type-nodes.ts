@@ -1,5 +1,6 @@
 import { Kind, type ASTNode, type ConstDirectiveNode, type ConstValueNode, type DefinitionNode } from 'graphql';
-import type { ListTypeNode, Location, NamedTypeNode, ObjectTypeDefinitionNode, TypeNode } from 'graphql';
+import type { FieldDefinitionNode, ListTypeNode, Location, NamedTypeNode } from 'graphql';
+import type { ObjectTypeDefinitionNode, TypeNode } from 'graphql';
 
 /** Where a node of the schema is written: `graph.graphql:29`. */
 export function locationOf({ loc }: ASTNode): string {
@@ -56,6 +57,12 @@ export function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readon
 /** The directives `@access` and `@deny` of a type or a field. */
 export function accessOf({ directives = [] }: Parameters<typeof directiveOf>[0]): readonly ConstDirectiveNode[] {
   return directives.filter(({ name }) => name.value === 'access' || name.value === 'deny');
+}
+
+/** Whether a property or a single association must be written: it has a `!`, or `@constraint(required: true)`. */
+export function isRequired(field: FieldDefinitionNode): boolean {
+  const stated = directiveValue(directiveOf(field, 'constraint'), 'required');
+  return field.type.kind === Kind.NON_NULL_TYPE || (stated?.kind === Kind.BOOLEAN && stated.value);
 }
 
 /** The type without its `!`. */

@@ -136,6 +136,8 @@ export interface AssociationDeclaration {
   readonly wasList?: boolean;
   /** Entities of `fromType` cannot be without it. Only for single types that have an inverse; absent otherwise. */
   readonly required?: boolean;
+  /** It is required by `@constraint`, and no field of it has a `!`. So a hidden end is read as null. Writes do not depend on it. */
+  readonly isNullable?: boolean;
   /**
    * The effect on the entity at which the association starts, when the entity at its other end is deleted. Absent: it only loses the
    * association. Only for single types that have an inverse.

@@ -18,6 +18,7 @@ export const kinds = {
     'a default',
     'a constraint',
     'a required association',
+    'a required association that is nullable',
     'a cascade',
     'a private property',
     'a private property with a default',

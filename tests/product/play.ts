@@ -259,6 +259,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a default': properties.some((property) => property.default !== undefined),
     'a constraint': properties.some(({ max }) => max !== undefined),
     'a required association': app.fields.some(({ isRequired }) => isRequired),
+    'a required association that is nullable': app.fields.some(({ isNullable }) => isNullable),
     'a cascade': app.fields.some(({ onDelete }) => onDelete === 'CASCADE'),
     'a private property': properties.some(({ read }) => read !== undefined),
     'a private property with a default': properties.some(

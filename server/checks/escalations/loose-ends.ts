@@ -57,11 +57,11 @@ export function* otherEntries(search: Search, rights: readonly Right[]): Generat
     }
 }
 
-/** A required association whose end is hidden makes the whole entity null. */
+/** An association with `!` whose end is hidden makes the whole entity null. */
 export function* hiddenEnds(search: Search): Generator<Finding> {
   const { declarations } = search.empty;
   for (const type of declarations.entities.keys())
-    for (const association of associationsFrom(declarations, type).filter(({ required }) => required))
+    for (const association of associationsFrom(declarations, type).filter((each) => each.required && !each.isNullable))
       for (const other of typesAt(declarations, association.toType)) {
         const edge = elsewhere(search.empty, { from: { type }, association }, other);
         const stated = declarations.rules?.associations.get(asStated(declarations, edge).association.type);
@@ -77,6 +77,7 @@ export function* hiddenEnds(search: Search): Generator<Finding> {
             privilege: 'get NOT_FOUND',
             action: `"${who}" may read ${name} while the ${end} of the required ${place} is hidden from them`,
             recipe: 'reading',
+            hint: 'replace its ! with @constraint(required: true), and they get null',
             edits: () => fixOfHiddenEnd(way, edge),
             location: undefined,
           };

@@ -3,7 +3,8 @@
  * them, whichever of them names the type.
  */
 import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType, nullableType, itemOf } from '../type-nodes.ts';
+import { directiveOf, directiveText, isRequired, namedType, nullableType, itemOf } from '../type-nodes.ts';
+import { limitsOf } from '../property-constraint.ts';
 import { connectionNameOf, edgeNameOf, inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 import { declaringInterface } from './own-interfaces.ts';
@@ -130,11 +131,11 @@ export function propertyText(
   node: FieldDefinitionNode,
   { isStrict, name = node.name.value }: { readonly isStrict: boolean; readonly name?: string },
 ): string {
-  const isRequired = isStrict && node.type.kind === Kind.NON_NULL_TYPE && directiveOf(node, 'default') === undefined;
+  const isNeeded = isStrict && isRequired(node) && directiveOf(node, 'default') === undefined;
   const type = print(nullableType(node.type));
-  const constraint = directiveOf(node, 'constraint');
+  const constraint = limitsOf(node);
   const suffix = constraint === undefined ? '' : ` ${print(constraint)}`;
-  return inputText({ node, name }, `${type}${isRequired ? '!' : ''}${suffix}`);
+  return inputText({ node, name }, `${type}${isNeeded ? '!' : ''}${suffix}`);
 }
 
 /** A field of an input, with the description of the field that it stands for. */

@@ -1,6 +1,6 @@
 /** The inputs of typed mutations: a field for each property and each association that the entity type declares. */
-import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType, itemOf } from '../type-nodes.ts';
+import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, isRequired, namedType, itemOf } from '../type-nodes.ts';
 import { associationInputs, associationProperties, inputText, propertyText } from './association-properties.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
@@ -59,8 +59,7 @@ export function createFieldText(field: InputField, known: KnownDefinitions, isSt
   const { name, node } = field;
   if (field.kind === 'property') return propertyText(node, { isStrict, name });
   const one = field.properties === null ? 'ID' : associationInputs(field.properties, known).one;
-  const isRequired = !field.isList && node.type.kind === Kind.NON_NULL_TYPE;
-  return inputText(field, field.isList ? `[${one}!]` : `${one}${isRequired ? '!' : ''}`);
+  return inputText(field, field.isList ? `[${one}!]` : `${one}${isRequired(node) ? '!' : ''}`);
 }
 
 export function updateFieldText(field: InputField, known: KnownDefinitions): string {

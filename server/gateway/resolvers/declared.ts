@@ -118,7 +118,7 @@ function describeAssociations(node: ObjectTypeDefinitionNode, declarations: Decl
       input: inputs.get(association.field) ?? association.field,
       to: typesIn(declaration?.toType ?? '').map((each) => entityTypeName(declarations, each)),
       propertiesField: ofSingle?.name.value ?? null,
-      isRequired: !association.isList && field?.type.kind === Kind.NON_NULL_TYPE,
+      isRequired: declaration?.required === true,
       properties:
         properties && holder
           ? describeProperties(holder, properties, { known, unique: new Set(), guarded: new Set() })

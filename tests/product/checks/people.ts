@@ -46,9 +46,9 @@ async function explainSome(run: Run, draws: Draws, handle: string | null, node: 
 
 function queriesOf({ app, graph }: Run, draws: Draws, type: string): Query[] {
   const select = { properties: [], fields: [] };
-  // A required association to a hidden entity would turn the whole entry into null.
+  // An association with `!` to a hidden entity would turn the whole entry into null.
   const fields = readFieldsOf(app, type)
-    .filter(({ isRequired }) => !isRequired)
+    .filter(({ isRequired, isNullable }) => !isRequired || isNullable)
     .map(({ name: field }) => ({ field, select }));
   const { name: field, isSingle } = draws.pick(readFieldsOf(app, type).filter(({ to }) => !abstractOf(app, to)));
   const any = { kind: 'value', property: 'tag', operator: 'startsWith', value: 't' } as const;

@@ -19,7 +19,7 @@ import { withThrough } from './draw-paths.ts';
 import { withRepeatedSteps } from './draw-repeated.ts';
 import { withConditionsAfter, withMemberships } from './draw-roles.ts';
 import { drawCallRule, withNamedRights, withNewRules } from './draw-rules.ts';
-import { withSpellings } from './draw-spellings.ts';
+import { withNullableRequired, withSpellings } from './draw-spellings.ts';
 import type { Draws } from './draws.ts';
 
 export function drawApp(draws: Draws): App {
@@ -65,6 +65,7 @@ export function drawApp(draws: Draws): App {
   if (draws.hasCombinations) for (const name of own) app = withCombination(draws.aside, app, name);
   if (draws.hasConditionsAfter && app.hasMemberships) app = withConditionsAfter(draws.aside, app);
   if (hasRules && draws.hasRepeatedSteps && draws.aside.chance(0.6)) app = withRepeatedSteps(draws.aside, app);
+  if (draws.hasNullableRequired) app = withNullableRequired(draws.aside.aside.aside.aside, app);
   // The audit at the end of a run draws from the first two streams aside.
   return { ...withSpellings(draws.aside.aside.aside, app), namesakes: drawNamesakes(draws.aside, app) };
 }

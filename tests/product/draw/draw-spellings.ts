@@ -1,6 +1,17 @@
-import { abstractOf, fieldOf, type App, type Field } from '../model/app.ts';
+import { abstractOf, fieldOf, type App, type Field, type Property } from '../model/app.ts';
 import { newNames } from '../site/names.ts';
 import type { Draws } from './draws.ts';
+
+/** Lets `@constraint` require some of the required associations and sizes, in place of their `!`. */
+export function withNullableRequired(draws: Draws, app: App): App {
+  const drawn = <Part extends Field | Property>(part: Part): Part =>
+    part.isRequired && !part.isBuiltIn && draws.chance(0.7) ? { ...part, isNullable: true } : part;
+  const types = app.types.map((type) => ({
+    ...type,
+    properties: type.properties.map((each) => (each.name === 'size' ? drawn(each) : each)),
+  }));
+  return { ...app, types, fields: app.fields.map(drawn) };
+}
 
 /** Draws how the schema writes each association: most in the short form, some with stated names, and some with `of` at one end only. */
 export function withSpellings(draws: Draws, app: App): App {

@@ -11,6 +11,7 @@ const computedConditionsSeedMin = 9_000;
 const privateDefaultsSeedMin = 10_000;
 const repeatedStepsSeedMin = 12_000;
 const pathConditionsSeedMin = 13_000;
+const nullableRequiredSeedMin = 14_000;
 const earlySeedMax = 999;
 const lateSeedMin = 2_000;
 
@@ -90,6 +91,11 @@ export class Draws extends Random {
   /** Whether queries ask about lists along paths, and about entities that are up to four associations away. */
   get hasPathConditions(): boolean {
     return this.#seed >= pathConditionsSeedMin;
+  }
+
+  /** Whether `@constraint` may require a value in place of a `!`. */
+  get hasNullableRequired(): boolean {
+    return this.#seed >= nullableRequiredSeedMin;
   }
 
   newTag(): string {

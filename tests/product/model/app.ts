@@ -47,6 +47,8 @@ export interface Property {
   readonly kind: 'String' | 'Int' | 'Float' | 'DateTime' | 'Shade' | 'Picture';
   readonly isBuiltIn?: boolean;
   readonly isRequired?: boolean;
+  /** If it is required, `@constraint` says so and not a `!`. */
+  readonly isNullable?: boolean;
   readonly isUnique?: boolean;
   /** The interface declares it. `repeated`: the type names it again, without its rules. */
   readonly inherited?: 'silently' | 'repeated';
@@ -84,6 +86,8 @@ export interface Field {
   readonly isOneWay?: boolean;
   readonly isSingle?: boolean;
   readonly isRequired?: boolean;
+  /** If it is required, `@constraint` says so and not a `!`. */
+  readonly isNullable?: boolean;
   /** The association has the property `rank`. */
   readonly hasRank?: boolean;
   readonly onDelete?: 'CASCADE' | 'DETACH' | 'RESTRICT' | undefined;

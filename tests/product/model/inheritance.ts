@@ -85,6 +85,11 @@ function isForAll(app: App, { paths, where, caller, isDenial, inherits, and = []
   return right === 'read' && alwaysLeadsThere && effectiveOf(app, ruleOf(app, type, right)).length === 0;
 }
 
+/** Whether reading a field fails if its end is hidden. */
+export function failsIfHidden(app: App, field: Field): boolean {
+  return field.isRequired === true && !field.isNullable && !isGuarded(app, field);
+}
+
 /** Whether a field is nullable even if it is required: it has a rule for reading, or its inverse has one that hides something. */
 export function isGuarded(app: App, { read, inverse }: Field): boolean {
   return read !== undefined || effectiveOf(app, fieldOf(app, inverse).read).length > 0;

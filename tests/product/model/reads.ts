@@ -14,7 +14,7 @@ import {
 } from './app.ts';
 import { meets, partsOf, rankOf } from './conditions.ts';
 import { sum, type Actor, type Entity, type Graph } from './graph.ts';
-import { isGuarded } from './inheritance.ts';
+import { failsIfHidden } from './inheritance.ts';
 import { entriesOf, type Entry } from './paths.ts';
 
 export interface Selection {
@@ -180,12 +180,12 @@ export class View {
         continue;
       }
       const field = fieldOf(this.#graph.app, list.field);
-      const { name, hasRank, isRequired, isSingle } = field;
+      const { name, hasRank, isSingle } = field;
       const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
       selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
       Object.assign(selected, this.#aggregateBeside(list, ends));
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
-      if (isRequired && !isGuarded(this.#graph.app, field) && selected[name] === null) {
+      if (failsIfHidden(this.#graph.app, field) && selected[name] === null) {
         this.codes.add('NOT_FOUND');
         return null;
       }

@@ -166,17 +166,26 @@ function propertyText(app: App, property: Property): string {
   const { name, kind, computed, max, maxLength, read, write, default: fallback } = property;
   const source = computed && `${computed.by}: "${computed.list}${computed.by === 'count' ? '' : '.size'}"`;
   return [
-    `${name}: ${builtInType(app, kind)}${property.isRequired ? '!' : ''}`,
+    `${name}: ${builtInType(app, kind)}${property.isRequired && !property.isNullable ? '!' : ''}`,
     property.isUnique ? ' @unique' : '',
     property.isIndexed ? ' @index' : '',
     property.isSearched ? ' @search' : '',
     property.searchWeight ? `(weight: ${property.searchWeight})` : '',
-    max === undefined ? '' : ` @constraint(max: ${max})`,
-    maxLength === undefined ? '' : ` @constraint(maxLength: ${maxLength})`,
+    constraintText(property, { max, maxLength }),
     fallback === undefined ? '' : ` @default(value: ${fallback})`,
     source === undefined ? '' : ` @computed(${source}, ${argument('where', computed?.where)}includeHidden: true)`,
     access({ read, write }),
   ].join('');
+}
+
+function constraintText(
+  { isRequired, isNullable }: Property | Field,
+  limits: Readonly<Record<string, number | undefined>> = {},
+): string {
+  const stated = Object.entries({ ...limits, required: (isRequired && isNullable) || undefined }).flatMap(
+    ([name, value]) => (value === undefined ? [] : `${name}: ${value}`),
+  );
+  return stated.length === 0 ? '' : ` @constraint(${stated.join(', ')})`;
 }
 
 /** The name that `@was` states if it has changed. Nothing is stored under that of a field with `of`, unless it is symmetric. */
@@ -187,14 +196,14 @@ function nameWithWas({ name, association, inverse, spelling }: Field): string {
 
 function fieldText(app: App, field: Field): string {
   const { name, to, association, inverse, spelling, isSingle, isRequired, onDelete, read, add, remove } = field;
-  const type = isSingle ? `${to}${isRequired ? '!' : ''}` : `[${to}!]!`;
+  const type = isSingle ? `${to}${isRequired && !field.isNullable ? '!' : ''}` : `[${to}!]!`;
   const back = field.isOneWay ? '' : `, inverse: "${fieldOf(app, inverse).association}"`;
   const stated = [
     spelling === undefined ? `type: "${association}"${back}` : spelling === 'of' ? `of: "${inverse}"` : [],
     field.hasRank ? 'properties: "Standing"' : [],
     onDelete ? `onDelete: ${onDelete}` : [],
   ].flat();
-  return `${name}: ${type}${stated.length === 0 ? '' : ` @association(${stated.join(', ')})`}${access({ read, add, remove })}`;
+  return `${name}: ${type}${stated.length === 0 ? '' : ` @association(${stated.join(', ')})`}${constraintText(field)}${access({ read, add, remove })}`;
 }
 
 function throughText({ name, to, paths, except, repeats, read }: Through): string {

@@ -9,7 +9,7 @@ import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
 import { keptSize, readFieldsOf, typeOf } from '../model/app.ts';
-import { isGuarded } from '../model/inheritance.ts';
+import { failsIfHidden } from '../model/inheritance.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import { deletionOf, type Change } from '../model/changes.ts';
@@ -260,7 +260,7 @@ function fieldsAsSeen(graph: Graph, actor: Actor, entity: Entity): unknown[] | n
   const ends = readFieldsOf(app, entity.type).map((field) => {
     const unordered = view.ends(entity, field.name).map(({ tag }) => tag);
     if (!field.isSingle) return { totalCount: unordered.length, unordered };
-    return unordered[0] ?? (field.isRequired && !isGuarded(app, field) ? 'NOT_FOUND' : null);
+    return unordered[0] ?? (failsIfHidden(app, field) ? 'NOT_FOUND' : null);
   });
   return [...values, ...ends];
 }
