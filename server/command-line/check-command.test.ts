@@ -34,9 +34,22 @@ test('a warning and the summary name the triggers that run for a change', async 
     return (await checkCommand({ flags: { schema, social: '0' }, data: null, urls: null, json: false })).text;
   };
   expect(await textWith('create')).toMatch(
-    /may create Note in any Team.*The trigger of Note may refuse this change\n.*create Note \(team\)\*/s,
+    /create Note \(team\)\*.*may create Note in any Team.*The trigger of Note may refuse this change\n/s,
   );
   expect(await textWith('delete')).not.toContain('may refuse');
+});
+
+test('the findings come last, and the tables only on request', async () => {
+  const schema = join(testFolder(), 'instaface.graphql');
+  writeFileSync(
+    schema,
+    withPeople('type Note @entity @access(read: ["signedIn"]) { text: String } type Idle { a: Int }'),
+  );
+  const command = { flags: { schema, social: '0' }, data: null, urls: null, json: false };
+  const [short, long] = [await checkCommand(command), await checkCommand({ ...command, rules: true })];
+  expect(short.text).toMatch(/stranger can.*Idle has no effect[^\n]*\n1 finding\. With --rules, [^\n]*$/s);
+  expect(short.text).not.toMatch(/^Note +signedIn/m);
+  expect(long.text).toMatch(/^Note +signedIn.*Idle has no effect[^\n]*\n1 finding\.$/ms);
 });
 
 test('the types of a mutation are written before its function exists', async () => {

@@ -34,6 +34,8 @@ export interface CheckCommand {
   readonly data: string | null;
   readonly urls: readonly string[] | null;
   readonly json: boolean;
+  /** Whether to print the tables of who may do what. */
+  readonly rules?: boolean;
 }
 
 /** Returns the text to print. `usable` is false if a node would refuse the schema, or if stored data contradicts it. */
@@ -78,23 +80,27 @@ export async function checkCommand(
     isCompared && findings.every(({ code }) => code === 'RENAMED' || code === 'RULE_WIDENED')
       ? ' It fits everything that is stored.'
       : '';
-  return {
-    text: [
-      `${name} can be used. Entity types: ${types}.${stored}`,
-      ...unusedTypes(typeDefs, own).map(
-        ({ name }) =>
-          `${locationOf(name)}: ${name.value} has no effect: without @entity, it has no queries and mutations`,
-      ),
-      ...warnings,
-      ...findings.map(describeFinding),
-      leftOutOf(schema) ?? [],
-      describeRules({ declarations, functionFields }, columns),
-      exposure === null ? [] : describeExposure(exposure, columns),
-    ]
-      .flat()
-      .join('\n'),
-    usable: true,
-  };
+  const found = [
+    ...unusedTypes(typeDefs, own).map(
+      ({ name }) =>
+        `${locationOf(name)}: ${name.value} has no effect: without @entity, it has no queries and mutations`,
+    ),
+    ...warnings,
+    ...findings.map(describeFinding),
+  ];
+  const summary = [
+    ...(command.rules ? describeRules({ declarations, functionFields }, columns) : []),
+    ...(exposure === null ? [] : describeExposure(exposure, columns)),
+  ];
+  const count = found.length === 1 ? '1 finding.' : `${found.length || 'No'} findings.`;
+  const offer = exposure === null || command.rules ? '' : ' With --rules, this command prints who may do what.';
+  // The findings come last, so that they do not scroll away.
+  const lines = [
+    `${name} can be used. Entity types: ${types}.${stored}`,
+    leftOutOf(schema) ?? [],
+    summary.length === 0 ? found : [...summary, '', ...found, count + offer],
+  ];
+  return { text: lines.flat().join('\n'), usable: true };
 }
 
 /** Adds to the warning of a change which triggers run for it. */

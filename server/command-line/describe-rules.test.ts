@@ -31,6 +31,7 @@ test('conditions and denials have lines of their own, and properties and lists t
     type Person @entity(key: "login") @subject {
       login: String!
       role: String @access(write: [])
+      foeCount: Int @computed(count: "foes", includeHidden: true) @access(read: ["self"])
       foes: [Person!]! @association(type: "foe") @access(read: ["self"])
       allies: [Person!]! @through(paths: ["foes.foes"]) @access(read: ["self"])
     }
@@ -48,6 +49,7 @@ test('conditions and denials have lines of their own, and properties and lists t
     '',
     'property | read | write',
     'Person.role | who may read the Person | nobody',
+    'Person.foeCount | self | nobody',
     'Of these, only those count who may also read or update the entity.',
     '',
     'association | read | add | remove',

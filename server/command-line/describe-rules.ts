@@ -4,6 +4,7 @@ import {
   associationRights,
   clausesOf,
   entityRights,
+  nobody,
   noRule,
   propertyRights,
   textsOf,
@@ -48,7 +49,7 @@ export function describeRules(
     [...byName].map(([name, { read, write }]): Row => {
       return {
         name: `${entityTypeName(declarations, type)}.${nameOf(type, name)}`,
-        rules: [read, write],
+        rules: [read, entities.get(type)?.properties.get(name)?.computed === undefined ? write : nobody],
         widest: readersOf(type),
       };
     }),

@@ -383,12 +383,13 @@ function addSchemaCommands(): void {
       clusterFolder,
     )
     .option('--url <urls>', 'compare it with the data of a running cluster: nodes, separated by commas', urlList)
+    .option('--rules', 'also print the tables of who may do what', false)
     .option('--json', 'print one line of JSON', false)
-    .action(async ({ data, url, json, ...given }) => {
+    .action(async ({ data, url, json, rules, ...given }) => {
       const { checkCommand } = await import('./check-command.ts');
       if (url !== undefined) await operateAt(data ?? clusterFolder(usualFolder), url);
       const flags: SchemaFlags = { schema: given.schema, accounts: given.accounts, social: given.social };
-      const { text, usable } = await checkCommand({ flags, data: data ?? null, urls: url ?? null, json });
+      const { text, usable } = await checkCommand({ flags, data: data ?? null, urls: url ?? null, json, rules });
       print(text);
       if (!usable) process.exitCode = 1;
     });
