@@ -545,7 +545,7 @@ export class Reader {
     this.#session?.leaveIndex();
     const error = new GraphError(
       'LIMIT_EXCEEDED',
-      `the query needs more than ${lookupsPerRunMax} look-ups: ask for less at once`,
+      `the query needs more than ${lookupsPerRunMax} look-ups: ask for less at once. If the page is short, its order or its conditions may read a long list`,
     );
     if (this.#failure === null) this.#isExcused = this.hasMissed && policyOf(this.#run).excusesLookups;
     return (this.#failure ??= error);

@@ -35,7 +35,7 @@ test('an entity that lacks a property has its default, or none where none is req
 });
 
 test('one that lacks a required property without a default says what the declaration needs', () => {
-  const message = 'this City was written before name was declared: declare a @default for name';
+  const message = 'this City was written before name was required: give it a value, or declare a @default for name';
   expect(find({ type: 'City', properties: {} })).toMatchObject({ code: 'SCHEMA_DIFFERS', message });
 });
 

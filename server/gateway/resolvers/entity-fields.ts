@@ -162,7 +162,8 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
 }
 
 function undeclaredThen(holder: Holder, type: string, name: string): never {
-  throw schemaDiffers(holder, `this ${type} was written before ${name} was declared: declare a @default for ${name}`);
+  const remedy = `give it a value, or declare a @default for ${name}`;
+  throw schemaDiffers(holder, `this ${type} was written before ${name} was required: ${remedy}`);
 }
 
 function associationList(type: string): Resolver {
