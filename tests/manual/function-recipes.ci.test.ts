@@ -39,10 +39,10 @@ async function shows<Data>(
 }
 
 test('a moderator hides a reported post, and the audit log keeps that', async () => {
-  const [withoutPost] = page.take('type Person @entity').split('type Post');
+  const [withoutPost = ''] = page.take('type Person @entity').split('type Post');
   const { ada, bob, cleo, graph } = await startRecipe('Moderation: reports, hiding and an audit log', {
-    types: withoutPost + page.take('isModerator: Boolean!'),
-    functions: page.take('const setBanned'),
+    types: withoutPost,
+    functions: '',
   });
   await batch(graph, { updatePerson: { id: ada.id, isModerator: true } });
   const counts = (list: string) =>
@@ -54,6 +54,7 @@ test('a moderator hides a reported post, and the audit log keeps that', async ()
     );
   const post = await batch(bob, { createPost: { text: 'Spam', author: bob.id } });
   const createReport = { post, reason: 'Spam', reporter: cleo.id };
+  await expect(batch(cleo, { createReport: { ...createReport, post: undefined } })).rejects.toThrow('post');
   const report = await batch(cleo, { createReport });
   expect(await codeOf(batch(cleo, { createReport }))).toBe('CONFLICT');
   expect(await counts('reports')).toEqual([1, 0, 1, 0]);
@@ -63,6 +64,7 @@ test('a moderator hides a reported post, and the audit log keeps that', async ()
   expect(await codeOf(setHidden(cleo, true))).toBe('FORBIDDEN');
   await setHidden(ada, true);
   expect(await counts('posts')).toEqual([1, 1, 0, 0]);
+  expect(await cleo.query('{ reports { nodes { post { id } } } }')).toEqual({ reports: { nodes: [{ post: null }] } });
   expect(await codeOf(batch(bob, { updatePost: { id: post, isHidden: false } }))).toBe('FORBIDDEN');
   await batch(ada, { deleteReport: { id: report } });
   await setHidden(ada, false);

@@ -48,20 +48,18 @@ async function startRecipe(page: Page, types?: string, functions?: string) {
 }
 
 describePage('docs/recipes.md', (page) => {
-  test('only a moderator bans, and a banned person only reads', async () => {
-    const { machine, ada, bob } = await startRecipe(page, 'isModerator: Boolean!', 'const setBanned');
-    const ban = (isBanned: boolean) =>
-      ada.send(`mutation { setBanned(person: "${bob.id}", isBanned: ${isBanned}) { id } }`);
-    await expect(ban(true)).rejects.toThrow('FORBIDDEN');
+  test('an operator appoints a moderator', async () => {
+    const machine = await newMachine();
+    const [withoutPost] = page.take('type Person @entity').split('type Post');
+    machine.write('instaface.graphql', withoutPost + page.take('isModerator: Boolean!'));
+    machine.write('instaface.functions.mts', page.take('import type { Functions') + page.take('const setHidden'));
+    await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
+    const ada = await signUp(machine, 'ada');
+    const hide = `mutation { setHidden(post: "${await ada.post('Spam')}", isHidden: true) { id } }`;
+    await expect(ada.send(hide)).rejects.toThrow('FORBIDDEN');
     await expect(ada.update({ isModerator: true })).rejects.toThrow('FORBIDDEN');
     await machine.run(page.take('moderators.json'));
-    await bob.post('before');
-    await ban(true);
-    await expect(bob.post('banned')).rejects.toThrow('FORBIDDEN');
-    expect(await bob.texts('feed')).toEqual(['before']);
-    await ban(false);
-    await bob.post('after');
-    expect(await ada.texts('feed')).toEqual(['after', 'before']);
+    await ada.send(hide);
   });
 
   test('handles are stored in lower case, and are unique in any case', async () => {

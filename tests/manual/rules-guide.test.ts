@@ -100,10 +100,8 @@ describePage('docs/rules.md', (page) => {
     expect(await readers('message', message)).toBe('ada eve');
   });
 
-  test('moderators read reports, and only operators read a hidden listing', async () => {
+  test('only operators read a hidden listing', async () => {
     const id = await newListing();
-    const report = await write('bob', { createReport: { reason: 'Stolen', reporter: bob, listing: id } });
-    expect(await readers('report', report)).toBe('bob max');
     await refuses('ada', { updateListing: { id, isHidden: true } });
     await batch(graph, { updateListing: { id, isHidden: true } });
     expect(await readers('listing', id)).toBe('');
@@ -111,11 +109,13 @@ describePage('docs/rules.md', (page) => {
 
   test('a moderator bans a person, who then only reads', async () => {
     const id = await write('sam', { createPerson: { handle: 'sam' } });
-    const ban = `mutation { ban(person: "${id}") { isBanned } }`;
+    const ban = `mutation { ban: setBanned(person: "${id}", isBanned: true) { isBanned } }`;
     await expect(graph.as('eve').mutate(ban)).rejects.toMatchObject(forbidden);
     expect(await graph.as('max').mutate(ban)).toEqual({ ban: { isBanned: true } });
     await refuses('sam', { createReview: { text: 'Spam', author: id } });
     expect(await graph.as('sam').query('{ me { handle } }')).toEqual({ me: { handle: 'sam' } });
+    await graph.as('max').mutate(ban.replace('true', 'false'));
+    await write('sam', { createReview: { text: 'Sorry', author: id } });
   });
 
   test('a block hides listings in both directions and stops messages, but not for a moderator', async () => {

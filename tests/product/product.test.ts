@@ -18,6 +18,6 @@ refuseMemoryAtRandom();
 // These seeds have every kind between them. After a change of the draws, choose others by what a run of new seeds prints.
 const seeds = [
   9, 2, 3, 17, 468, 928, 1000, 1106, 2001, 2003, 3007, 4000, 4001, 6000, 7001, 8000, 9001, 10_000, 12_005, 13_000,
-  14_000,
+  14_001,
 ];
 testSeeds({ seeds: seeds.slice(0, scaled(seeds.length)), haveEveryKind: isFullLength });
