@@ -17,8 +17,6 @@ FROM base
 # The folders are for volumes, which take over their owner.
 RUN npm install --omit=dev --no-audit --no-fund && rm -rf node_modules/node-linux-* node_modules/.bin/node ~/.npm \
   && install -d -o node -g node /data /pictures /archive /backups /nodes /nodes/n1 /nodes/n2 /nodes/n3
-# The same switches as in `npm start`.
-ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
 ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_READY_PORT=4200 INSTAFACE_PEER_HOST=0.0.0.0 \
   PATH=/app/node_modules/.bin:$PATH NODE_ENV=production
 # These keep the memory of a node near what its caches hold, and within the limit of the container.

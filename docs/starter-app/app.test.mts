@@ -3,8 +3,7 @@ import { test } from 'node:test';
 import { start } from 'instaface';
 
 await test('a note has a text, and only its author reads it', async (context) => {
-  // The same switches as in `npm start`.
-  const graph = await start({ memory: true, accounts: true, social: false });
+  const graph = await start({ memory: true });
   context.after(() => graph.stop());
   for (const handle of ['ada', 'bob'])
     await graph.mutate(`mutation { createPerson(input: { handle: "${handle}" }) { person { id } } }`);

@@ -1,4 +1,4 @@
-/** How a command reaches a running cluster: the URLs of its nodes, and the rights of the operator on the machine of `up --accounts`. */
+/** How a command reaches a running cluster: the URLs of its nodes, and the rights of the operator on the machine of an `up` with accounts. */
 import type { Command } from 'commander';
 import { hasToken } from '#server/client/command-token.ts';
 import { dataOption, urlList } from './option-values.ts';

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { functionFiles, functionTypesFile, queryTypesFile, usualPathIn } from '#server/config/own-schema.ts';
+import { schemaTextsAt, switchesStatedIn } from '#server/config/stated-switches.ts';
 import { isProgram, programFolder } from '#server/config/program-folder.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { functionTypes } from '#server/functions/function-types.ts';
@@ -49,14 +50,21 @@ export function initCommand(folder: string): string {
     ...[...templates, ...Object.entries(made)].map(([name, text]) => writeNew(folder, name, text)),
     ...extendManifest(folder, manifest, hasApp),
     '',
-    ...(hasApp
-      ? ['This folder has an app. Check its switches in the Dockerfile, in node.env and in the script `start`.']
-      : []),
+    ...(hasApp ? adviceOnSwitches(folder) : []),
     ...(keepsTsconfig ? [`For typed queries, your tsconfig.json must include ${queryTypesFile}.`] : []),
     ...warningsOf(folder, manifest),
     'Next: `npm install`. Then `npm test`, `npm start`, or `docker compose up --build`.',
     `See ${relative(folder, join(programFolder, 'docs', 'tutorial.md'))} to add a page, and deploying.md beside it.`,
   ].join('\n');
+}
+
+/** The files that `init` writes pass no switches. An app that has got them from flags must state them. */
+function adviceOnSwitches(folder: string): readonly string[] {
+  const { accounts, social } = switchesStatedIn(schemaTextsAt(usualPathIn(folder)));
+  if (accounts && !social) return [];
+  return [
+    'This folder has an app. If you start it with --accounts or --no-social, add `extend schema @accounts @noSocial` to its schema instead.',
+  ];
 }
 
 function readManifest(folder: string): Members {
@@ -94,7 +102,12 @@ function deployScriptFor(folder: string): string {
 /** What `types` and `schema` write for the sample, so that an editor knows its types before the first start. */
 function sampleTypes(): Readonly<Record<string, string>> {
   const path = join(starterFolder, 'instaface.graphql');
-  const schema = readNodeSchema({ path, functions: '', accounts: true, social: false, workingFolder: starterFolder });
+  const schema = readNodeSchema({
+    path,
+    functions: '',
+    ...switchesStatedIn(schemaTextsAt(path)),
+    workingFolder: starterFolder,
+  });
   return {
     [functionTypesFile]: functionTypes(schema.typeDefs, schema.modules, schema.declarations),
     [queryTypesFile]: queryTypes(schema.typeDefs),

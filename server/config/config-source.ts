@@ -21,6 +21,8 @@ export interface ConfigInput {
   readonly flags: Readonly<Record<string, string | undefined>>;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly shared?: SharedConfig;
+  /** The SDL of an app whose schema is in no file. */
+  readonly schemaText?: string | undefined;
 }
 
 /** Each text setting: its flag and its variable. */
@@ -93,6 +95,7 @@ export class ConfigSource {
   /** Values that count as not given. */
   readonly ignored: string[] = [];
   readonly shared: SharedConfig | null;
+  readonly schemaText: string | undefined;
   readonly #flags: ConfigInput['flags'];
   readonly env: ConfigInput['env'];
 
@@ -100,6 +103,7 @@ export class ConfigSource {
     this.#flags = input.flags;
     this.env = input.env;
     this.shared = input.shared ?? null;
+    this.schemaText = input.schemaText;
   }
 
   text(setting: TextSetting): Given | null {

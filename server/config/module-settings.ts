@@ -12,8 +12,8 @@ export type SwitchName = keyof typeof switchVariables;
 
 /** Each gives the text that its variable takes. */
 export const switchFlags = [
-  { flag: '--no-social', about: 'without the built-in users and statuses', text: '0' },
-  { flag: '--accounts', about: 'people create accounts, and sign in with a password', text: '1' },
+  { flag: '--no-social', about: 'as @noSocial in the schema: without the built-in users and statuses', text: '0' },
+  { flag: '--accounts', about: 'as @accounts in the schema: people create accounts, and sign in', text: '1' },
 ] as const;
 
 export const moduleLimits = {
@@ -37,18 +37,20 @@ export const moduleLimits = {
   },
 } as const;
 
-export function readSwitches(source: {
-  isOn(name: SwitchName, fallback: boolean, allowed?: string): boolean;
-}): ModuleSwitches {
+/** A flag or a variable overrides what the schema has `stated`. */
+export function readSwitches(
+  source: { isOn(name: SwitchName, fallback: boolean, allowed?: string): boolean },
+  stated: ModuleSwitches,
+): ModuleSwitches {
   return {
-    ...(source.isOn('accounts', false) && { accounts: true }),
-    social: source.isOn('social', true, '1 or 0 (without users and statuses)'),
+    ...(source.isOn('accounts', stated.accounts === true) && { accounts: true }),
+    social: source.isOn('social', stated.social, '1 or 0 (without users and statuses)'),
   };
 }
 
-/** The variables that give another process the same switches. */
-export function variablesOfSwitches({ accounts, social }: Partial<ModuleSwitches>): Readonly<Record<string, string>> {
-  return { ...(social === false && { INSTAFACE_SOCIAL: '0' }), ...(accounts && { INSTAFACE_ACCOUNTS: '1' }) };
+/** The variables that give another process the same switches, whatever its schema states by then. */
+export function variablesOfSwitches({ accounts, social }: ModuleSwitches): Readonly<Record<string, string>> {
+  return { [switchVariables.social]: social ? '1' : '0', [switchVariables.accounts]: accounts ? '1' : '0' };
 }
 
 /** Why the secret of the cluster cannot sign the tokens of people. Null: it can. `secret` null: none was given. */
@@ -58,11 +60,11 @@ export function signingSecretProblem(
 ): string | null {
   const name = 'INSTAFACE_CLUSTER_SECRET (or …_FILE)';
   if (secret === null)
-    return `${name} is missing; needed for INSTAFACE_ACCOUNTS, since the nodes sign the tokens of people with it`;
+    return `${name} is missing; needed for accounts, since the nodes sign the tokens of people with it`;
   const weakness = isPublic && secret !== '' ? weaknessOf(secret) : null;
   return (
     weakness &&
-    `${name} is too weak for INSTAFACE_ACCOUNTS beyond loopback: ${weakness}, and whoever guesses it can act as anybody; ` +
+    `${name} is too weak for accounts beyond loopback: ${weakness}, and whoever guesses it can act as anybody; ` +
       `allowed: a random string of at least ${signingSecretLengthMin} characters, as \`openssl rand -hex 16\` prints one`
   );
 }

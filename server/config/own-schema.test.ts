@@ -64,3 +64,36 @@ test('what holds no schema is refused, and so is another text than 0 or 1', () =
   expect(() => read({ schema: 'nowhere' })).toThrow(join(app, 'nowhere'));
   expect(() => read({}, { INSTAFACE_SOCIAL: 'no' })).toThrow('INSTAFACE_SOCIAL is "no"; allowed: 1 or 0');
 });
+
+test.each([
+  ['extend schema @strict @accounts @noSocial', { accounts: true, social: false }],
+  ['extend schema @noSocial\r\nextend schema\n  @ accounts', { accounts: true, social: false }],
+  ['\uFEFFextend schema @accounts', { accounts: true, social: true }],
+  ['schema @noSocial { query: Query }', { social: false }],
+  ['# extend schema @accounts\n"extend schema @noSocial" type Note { accounts: Int }', { social: true }],
+  ['type Note @accounts { text: String @noSocial }', { social: true }],
+  ['directive @accounts on SCHEMA extend schema @accounts @noSocial', { social: false }],
+  ['extend schema @accounts @noSocial type Broken {', { accounts: true, social: false }],
+])('the schema %j states %j', (text, switches) => {
+  const path = join(app, 'instaface.graphql');
+  writeFileSync(path, text);
+
+  expect(read()).toEqual({ path, workingFolder: app, ...switches });
+});
+
+test('a schema that is given as a text states its own switches', () => {
+  writeFileSync(join(app, 'instaface.graphql'), 'extend schema @accounts');
+  const { accounts, social } = ownSchemaOf({ flags: {}, env: {}, schemaText: 'extend schema @noSocial' });
+
+  expect({ accounts, social }).toEqual({ accounts: undefined, social: false });
+});
+
+test('any file of a folder can state a switch, and a setting overrides it', () => {
+  const path = join(app, 'schema');
+  mkdirSync(path);
+  writeFileSync(join(path, 'a.graphql'), 'extend schema @noSocial');
+  writeFileSync(join(path, 'b.graphql'), 'extend schema @accounts');
+
+  expect(read()).toEqual({ path, workingFolder: app, accounts: true, social: false });
+  expect(read({ social: '1' }, { INSTAFACE_ACCOUNTS: '0' })).toEqual({ path, workingFolder: app, social: true });
+});

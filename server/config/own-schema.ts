@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readSwitches } from './module-settings.ts';
 import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
+import { schemaTextsAt, switchesStatedIn } from './stated-switches.ts';
 import type { OwnSchema } from './config.ts';
 import { readSettings, type ConfigInput, type ConfigSource } from './config-source.ts';
 import { workingFolderOf, isProgram } from './program-folder.ts';
@@ -31,7 +32,9 @@ export function readOwnSchema(source: ConfigSource): OwnSchema {
   if (given !== null && path !== null && !holdsSchema(path))
     source.refuse(given, `a .graphql file (also .graphqls, .gql), or a folder with such files; looked for ${path}`);
   const functions = readFunctions(source, path);
-  return Object.freeze({ path, ...(functions !== null && { functions }), ...readSwitches(source), workingFolder });
+  const texts = source.schemaText === undefined ? schemaTextsAt(path) : [source.schemaText];
+  const switches = readSwitches(source, switchesStatedIn(texts));
+  return Object.freeze({ path, ...(functions !== null && { functions }), ...switches, workingFolder });
 }
 
 /** The file at the path of the setting, otherwise the one with a usual name beside the schema. */

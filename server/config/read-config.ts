@@ -36,7 +36,7 @@ import { readReadyPort } from './ready-port.ts';
 
 /**
  * Reads, checks and freezes the configuration of a node. Throws a ConfigError (BAD_CONFIG) that lists every problem, each with its flag or
- * variable, its value and what is allowed. Apart from its input, it reads only files that settings name (secrets, certificates).
+ * variable, its value and what is allowed. Apart from its input, it reads only the schema, and files that settings name (secrets, certificates).
  */
 export function readConfig(input: ConfigInput): Config {
   const source = new ConfigSource(input);
@@ -243,7 +243,7 @@ function checkTogether(source: ConfigSource, config: Config): void {
   checkWhoMayAsk(source, config);
   checkSecret(source, config);
   if (config.openId && !config.schema.accounts)
-    source.problems.push('OpenID Connect needs --accounts (INSTAFACE_ACCOUNTS=1)');
+    source.problems.push('OpenID Connect needs accounts: add `extend schema @accounts` to the schema');
 }
 
 function checkTimings(source: ConfigSource, { timings }: Config): void {
@@ -291,7 +291,7 @@ function checkWhoMayAsk(source: ConfigSource, config: Config): void {
   if (isLoopback(config.listen.host) || config.trustedNetwork || needsToken(source, config)) return;
   source.problems.push(
     `--host (INSTAFACE_HOST) is ${config.listen.host}; allowed: loopback, since clients need no credentials here, or any address ` +
-      `with --accounts (INSTAFACE_ACCOUNTS=1), --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything`,
+      `with @accounts in the schema, --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything`,
   );
 }
 

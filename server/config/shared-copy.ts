@@ -117,5 +117,9 @@ export class SharedCopy {
 
 /** Checks shared settings as a node does at its start. Throws ConfigError BAD_CONFIG for an invalid value or combination. */
 export function checkSettings(settings: Settings): void {
-  readConfig({ flags: { id: 'n1' }, env: {}, shared: { members: null, addresses: new Map(), settings } });
+  readConfig({
+    flags: { id: 'n1', accounts: '0' },
+    env: {},
+    shared: { members: null, addresses: new Map(), settings },
+  });
 }

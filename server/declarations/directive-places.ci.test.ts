@@ -3,6 +3,7 @@
 import { Kind } from 'graphql';
 import { describe, expect, test } from 'vitest';
 import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { switchesStatedIn } from '#server/config/stated-switches.ts';
 import { schemaWith, TestGateway } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -12,6 +13,7 @@ import { SchemaError } from './schema-errors.ts';
 const samples: Readonly<Record<string, readonly [given: string, type: string]>> = {
   abandon: ['(data: "Box.old")', 'String'],
   access: ['(read: [])', 'String'],
+  accounts: ['', 'String'],
   aggregateOf: ['(association: "has")', 'String'],
   association: ['(type: "likes")', 'Box'],
   async: ['', 'Boolean'],
@@ -22,6 +24,7 @@ const samples: Readonly<Record<string, readonly [given: string, type: string]>> 
   entity: ['', 'String'],
   index: ['', 'String'],
   intended: ['(who: "self", may: ["read Box"])', 'String'],
+  noSocial: ['', 'String'],
   open: ['(right: "read Box", change: "3fa9c1")', 'String'],
   propertiesOf: ['(association: "has")', 'String'],
   right: ['(name: "keeper", who: [])', 'String'],
@@ -77,7 +80,7 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
     ['extend type Mutation { give(x: Int HERE): Boolean }', ''],
     ['interface Unused { y(x: TYPE HERE): Int }', ''],
   ],
-  SCHEMA: [['extend schema HERE', 'abandon open strict']],
+  SCHEMA: [['extend schema HERE', 'abandon accounts noSocial open strict']],
   SCALAR: [['extend scalar DateTime HERE', '']],
   ENUM_VALUE: [
     ['enum Size { BIG HERE } extend type Box { size: Size }', 'was'],
@@ -90,7 +93,7 @@ function read(sdl: string) {
     const { declarations, warnings } = withEscalations(
       readNodeSchema({ social: false, functions: '' }, `${box}\n${sdl}`),
     );
-    const model = JSON.stringify({ ...declarations, modules: null }, (_, value: unknown) =>
+    const model = JSON.stringify({ ...declarations, ...switchesStatedIn([sdl]), modules: null }, (_, value: unknown) =>
       value instanceof Map || value instanceof Set ? [...value] : value,
     );
     // These are about directives that are missing. `rule-warnings.ci.test.ts` tests them.

@@ -140,9 +140,11 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
 /** Directives that were added later. */
 const laterDirectives: ReadonlySet<string> = new Set([
   'abandon',
+  'accounts',
   'async',
   'deny',
   'intended',
+  'noSocial',
   'open',
   'right',
   'strict',

@@ -105,7 +105,8 @@ function inputOf(options: StartOptions, text: string | null): ConfigInput {
       logLevel,
     },
     // A DATABASE_URL in the environment is often that of the program. A graph in memory does not use it.
-    env: memory ? { ...env, ...(accounts && temporarySecret(env)), DATABASE_URL: undefined } : env,
+    env: memory ? { ...env, ...temporarySecret(env), DATABASE_URL: undefined } : env,
+    schemaText: text ?? undefined,
   };
 }
 

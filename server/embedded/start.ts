@@ -52,9 +52,9 @@ export interface StartOptions {
    * begins with `extend` is SDL. Default: `instaface.graphql` or `schema/` in the current folder, if there is one.
    */
   readonly schema?: string | undefined;
-  /** Whether the schema has the built-in users and statuses. Default: true. */
+  /** Whether the schema has the built-in users and statuses. Default: true, unless it states `@noSocial`. */
   readonly social?: boolean | undefined;
-  /** Whether people have accounts, as with `up --accounts`. Without `memory`, `env` must have `INSTAFACE_CLUSTER_SECRET`. Default: false. */
+  /** Whether people have accounts. Without `memory`, they need `INSTAFACE_CLUSTER_SECRET` in `env`. Default: whether the schema states `@accounts`. */
   readonly accounts?: boolean | undefined;
   /** The folder that holds the graph. It is created if it is missing. Default: `.instaface` in the current folder. */
   readonly data?: string | undefined;

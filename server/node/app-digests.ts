@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import type { AppDigests } from '#server/cluster/node-service.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { variablesOfSwitches } from '#server/config/module-settings.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 
 /**
@@ -10,8 +9,10 @@ import type { FunctionsCode } from '#server/functions/messages.ts';
  */
 export function appDigestsOf(own: OwnSchema, definitions: readonly string[], code?: FunctionsCode): AppDigests {
   const texts = code && Object.values(code.texts).map((text) => text.replaceAll('\r\n', '\n'));
+  // For nodes of 0.8.0, which must get the same digest: the switches have the form of their variables.
+  const switches = { ...(!own.social && { INSTAFACE_SOCIAL: '0' }), ...(own.accounts && { INSTAFACE_ACCOUNTS: '1' }) };
   return {
-    schema: hash('sha256', JSON.stringify([definitions.toSorted(), variablesOfSwitches(own)])),
+    schema: hash('sha256', JSON.stringify([definitions.toSorted(), switches])),
     functions: texts === undefined ? null : hash('sha256', JSON.stringify(texts)),
   };
 }

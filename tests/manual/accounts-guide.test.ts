@@ -195,7 +195,7 @@ describePage('docs/accounts.md', (page) => {
   test('prints the links while the app has no function for them', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Person'));
-    const plain = page.take('npx instaface up --accounts --no-social --allowed-origins http://localhost:5173').trim();
+    const plain = page.take('npx instaface up --allowed-origins http://localhost:5173').trim();
     const command = page.take('--sign-in-by-link').trim();
     expect(command).toBe(`${plain} --sign-in-by-link all`);
     mkdirSync(join(machine.folder, 'secrets'));

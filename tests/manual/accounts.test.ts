@@ -6,8 +6,9 @@ import { describePage } from './page.ts';
 describePage('docs/reference/accounts.md', (page) => {
   test('signs people in, who ask each other for friendship, and makes one an operator', async () => {
     const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('extend schema @accounts'));
     // The bot could delete the people of this test.
-    const up = await machine.up(`${page.take('npx instaface up --accounts').trim()} --nodes 1 --no-bot`);
+    const up = await machine.up('npx instaface up --nodes 1 --no-bot');
     const signUp = async (handle: string) => {
       const mutation = `mutation { signUp(input: { handle: "${handle}", name: "${handle}" }, password: "a first password") { token person { id } } }`;
       const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;

@@ -38,9 +38,7 @@ describePage('docs/reference/command-line.md', (page) => {
     expect(machine.read('schema.graphql').includes('signIn(')).toBe(accounts !== '');
     expect(await plain(`schema ${accounts}`)).toBe(machine.read('schema.graphql'));
     expect(await plain(`types ${accounts}`)).toContain('instaface.types.ts is written');
-    const up = await machine.up(
-      line(`${movingData.take('up --no-demo')} --no-bot ${accounts && page.take('up --accounts').slice(3)}`),
-    );
+    const up = await machine.up(line(`${movingData.take('up --no-demo')} --no-bot ${accounts}`));
 
     machine.write('seed.json', movingData.take('"User": ['));
     await example('seed FILE', { FILE: 'seed.json' });

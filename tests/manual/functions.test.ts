@@ -10,7 +10,8 @@ import { checkApp, newMarket, startService } from './market.ts';
 import { describePage } from './page.ts';
 import { compile } from './steps.ts';
 
-const up = 'instaface up --nodes 1 --no-social';
+/** Without accounts, a client may act as any person, so nobody has to sign up. */
+const up = 'INSTAFACE_ACCOUNTS=0 instaface up --nodes 1';
 const [ada, bob, cyd] = [{ token: 'as:ada' }, { token: 'as:bob' }, { token: 'as:cyd' }];
 
 describePage('docs/functions.md', (page) => {
@@ -114,7 +115,7 @@ describePage('docs/reference/functions.md', (page) => {
       // @ts-expect-error -- A variable is missing.
       export const wrong = (client: TypedClient) => client.execute(document, {});`,
     );
-    await machine.run('instaface types --no-social');
+    await machine.run('instaface types');
     await compile(machine);
     await machine.up(up);
     await machine.create('Listing', { title: ' Bike ' });
@@ -130,9 +131,9 @@ describePage('docs/reference/functions.md', (page) => {
 
   test('lists every member of the graph of a function', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', 'type Listing @entity { title: String }');
+    machine.write('instaface.graphql', 'extend schema @noSocial type Listing @entity { title: String }');
     machine.write('instaface.functions.ts', 'export {};');
-    await machine.run('instaface types --no-social');
+    await machine.run('instaface types');
     const interfaces = machine
       .read('instaface.types.ts')
       .match(/^export interface (Look|Graph|List|Client)\b[^]*?^\}/gm);

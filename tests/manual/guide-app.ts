@@ -42,8 +42,8 @@ export async function buildGuideApp(files: Texts): Promise<string> {
       ({ stdout }) => stdout,
       ({ stdout, stderr }) => expect.fail(`${command}:\n${stdout}${stderr}`),
     );
-  expect(JSON.parse(await run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
-  await run('instaface types --accounts --no-social --queries');
+  expect(JSON.parse(await run('instaface check --json')).warnings).toEqual([]);
+  await run('instaface types --queries');
   await run('tsc');
   await run('vite build web');
   return folder;
@@ -52,7 +52,7 @@ export async function buildGuideApp(files: Texts): Promise<string> {
 /** Starts the node and a browser for the current test. Each tab of `onNewDevice` has a storage of its own. */
 export async function serveGuideApp(folder: string, settings: Texts = {}) {
   const [schema, pages] = [join(folder, 'instaface.graphql'), join(folder, 'web', 'dist')];
-  const options = { schema, pages, port: 0, memory: true, accounts: true, social: false, env: settings };
+  const options = { schema, pages, port: 0, memory: true, env: settings };
   const graph = await startPatiently(options);
   onTestFinished(() => graph.stop());
   const chromium = findChromium();

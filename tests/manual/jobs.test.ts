@@ -228,7 +228,7 @@ async function startMarket(machine: Machine, nodes = 1) {
   machine.write('tokens', `operate ${operator.token}\n`);
   machine.env['INSTAFACE_TOKEN_FILE'] = `${machine.folder}/tokens`;
   machine.env['INSTAFACE_TOKEN'] = operator.token;
-  await machine.up(`instaface up --nodes ${nodes} --accounts --no-social`);
+  await machine.up(`instaface up --nodes ${nodes}`);
   const create = (type: string, input: Record<string, unknown>) => machine.create(type, input, operator);
   return {
     create,

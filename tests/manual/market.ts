@@ -20,9 +20,9 @@ export const isSchema = (text: string): boolean => !/^(query|mutation) /.test(te
 /** Fails if the types of the app do not compile with the settings of `init`, or if `check` warns of its schema. */
 export async function checkApp(machine: Machine): Promise<void> {
   const packages = join(root, 'node_modules');
-  await machine.run(`cp ${root}/docs/starter-app/tsconfig.json . && instaface types --accounts --no-social`);
+  await machine.run(`cp ${root}/docs/starter-app/tsconfig.json . && instaface types`);
   await machine.run(`node ${packages}/typescript/bin/tsc --typeRoots ${packages}/@types`);
-  expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
+  expect(JSON.parse(await machine.run('instaface check --json')).warnings).toEqual([]);
 }
 
 /** `more`, `moreFunctions`: further lines of the schema, and of the functions. */

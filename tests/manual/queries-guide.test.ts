@@ -198,7 +198,7 @@ describePage('docs/queries.md', (page) => {
     machine.write('instaface.graphql', schema);
     // Hashing a password takes longer than that.
     machine.env['INSTAFACE_SLOW_OPERATION_MS'] = '1';
-    await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
+    await machine.up('instaface up --nodes 1 --no-watch');
     const password = 'password: "a long enough phrase"';
     await machine.data(`mutation { signUp(input: { handle: "ada" }, ${password}) { token } }`);
     expect(await machine.run(page.take('--operator'))).toContain('signUp');

@@ -40,8 +40,8 @@ async function startRecipe(page: Page, types?: string, functions?: string) {
   machine.write('instaface.graphql', page.take('type Person @entity') + (types === undefined ? '' : page.take(types)));
   if (functions !== undefined)
     machine.write('instaface.functions.mts', page.take('import type { Functions') + page.take(functions));
-  expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
-  await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
+  expect(JSON.parse(await machine.run('instaface check --json')).warnings).toEqual([]);
+  await machine.up('instaface up --nodes 1 --no-watch');
   const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
   await ada.update({ following: { connect: [bob.id] } });
   return { machine, ada, bob };
@@ -237,6 +237,6 @@ describePage('docs/recipes.md', (page) => {
     );
     expect(schema.getQueryType()?.getFields()).toHaveProperty('people');
     machine.write('instaface.graphql', page.take('type Person @entity', { 'following.posts': 'following.pots' }));
-    await expect(machine.run('instaface check --accounts --no-social')).rejects.toThrow(/instaface\.graphql:7\b.*pots/);
+    await expect(machine.run('instaface check')).rejects.toThrow(/instaface\.graphql:7\b.*pots/);
   });
 });

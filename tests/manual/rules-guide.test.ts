@@ -36,7 +36,7 @@ describePage('docs/rules.md', (page) => {
     const folder = testFolder();
     for (const [name, text] of Object.entries(marketplace)) writeFileSync(join(folder, name), text);
     const schema = join(folder, 'instaface.graphql');
-    graph = await startPatiently({ schema, memory: true, accounts: true, social: false, port: 0 });
+    graph = await startPatiently({ schema, memory: true, port: 0 });
     const arrive = (handle: string) => write(handle, { createPerson: { handle } });
     [ada, bob, eve, max] = await Promise.all([arrive('ada'), arrive('bob'), arrive('eve'), arrive('max')]);
     await batch(graph, { updatePerson: { id: max, isModerator: true } });
@@ -182,7 +182,7 @@ describePage('docs/rules.md', (page) => {
     machine.write(
       'why.ts',
       `import { start } from 'instaface';
-      const graph = await start({ memory: true, accounts: true, social: false });
+      const graph = await start({ memory: true });
       const savedSearch = (await graph.mutate('${batchMutation}', ${JSON.stringify({ operations })})).batch.ids[2];
       ${page.take('graph.why')}
       await graph.stop();`,

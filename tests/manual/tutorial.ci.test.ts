@@ -70,7 +70,7 @@ class Reader {
   }
 
   async runTests(): Promise<void> {
-    const checked = await this.#machine.run('node_modules/.bin/instaface check --accounts --no-social --json');
+    const checked = await this.#machine.run('node_modules/.bin/instaface check --json');
     expect(JSON.parse(checked).warnings).toEqual([]);
     this.editThrough('const Greet');
     expect(await this.#machine.run(this.#page.take('npx tsc', this.#runner))).toContain(quoted('pass 2'));

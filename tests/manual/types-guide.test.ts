@@ -95,8 +95,8 @@ describePage('docs/types.md', (page) => {
     const machine = await newMachine();
     const schema = marketplaceOf(page);
     machine.write('instaface.graphql', schema);
-    expect(JSON.parse(await machine.run('instaface check --accounts --no-social --json')).warnings).toEqual([]);
-    const up = await machine.up('instaface up --nodes 1 --accounts --no-social');
+    expect(JSON.parse(await machine.run('instaface check --json')).warnings).toEqual([]);
+    const up = await machine.up('instaface up --nodes 1');
     const { signUp } = await machine.data<{ signUp: { token: string; person: { id: string } } }>(
       'mutation { signUp(input: { handle: "ada" }, password: "a long enough phrase") { token person { id } } }',
     );

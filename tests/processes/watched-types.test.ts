@@ -76,6 +76,26 @@ test('changed types are served without an outage, however an editor saves them',
   expect(readFileSync(join(app, 'schema.graphql'), 'utf8'), 'a file of the app').toBe('type Own { a: Int }');
 });
 
+test('a running cluster keeps its accounts when the schema drops them', { timeout: 4 * boundMs }, async () => {
+  const schema = (stated: string, more = '') =>
+    `extend schema @strict ${stated} ${tool(more)} extend type Tool @subject`;
+  const { app, said, urls } = await up({ 'instaface.graphql': schema('@accounts') }, '--nodes', '1');
+  const file = join(app, 'instaface.graphql');
+  const codeForVisitor = async () =>
+    (await ask(urls[0] ?? '', 'mutation { createTool(input: { name: "saw" }) { tool { id } } }')).errors?.[0]
+      ?.extensions?.code;
+  expect(await codeForVisitor()).toBe('FORBIDDEN');
+
+  writeFileSync(file, schema(''));
+  expect(await said('start it again')).toContain('@accounts or @noSocial has changed');
+  expect(await codeForVisitor()).toBe('FORBIDDEN');
+
+  // The flag of this cluster says the same.
+  writeFileSync(file, schema('@accounts @noSocial', 'price: Int'));
+  await said(done);
+  expect(await codeForVisitor()).toBe('FORBIDDEN');
+});
+
 test('a change that would open stored data leaves the former schema', { timeout: 4 * boundMs }, async () => {
   const schema = (flag: string, was = '') => `${tool(`${flag}: Boolean @index ${was}`)}
     extend type Tool @subject @deny(read: ["everybody"], where: { ${flag}: { eq: true } })`;

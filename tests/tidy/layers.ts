@@ -60,7 +60,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/observability': { imports: ['server/graph'], packages: ['node:', 'pino', 'prom-client', '@opentelemetry/'] },
   'server/config': {
     imports: ['consensus/collections', 'server/graph', 'server/observability', 'server/import-export/text'],
-    packages: ['node:', 'ioredis', 'pino'],
+    packages: ['node:', 'graphql', 'ioredis', 'pino'],
   },
   'server/declarations': {
     imports: ['schema', 'server/import-export/text', 'server/graph', 'server/config'],

@@ -69,7 +69,8 @@ export function outlineCluster(
 
 /** Variables that give a node or a command the same types in whichever folder it is started. */
 export function schemaVariables(schema: UpOptions['ownSchema']): Readonly<Record<string, string>> {
-  return { ...(schema?.path && { INSTAFACE_SCHEMA: schema.path }), ...variablesOfSwitches(schema ?? {}) };
+  if (schema === undefined) return {};
+  return { ...(schema.path && { INSTAFACE_SCHEMA: schema.path }), ...variablesOfSwitches(schema) };
 }
 
 /**

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
+import type { SwitchName } from '#server/config/module-settings.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 import { describeFinding } from '#server/checks/comparison/schema-finding.ts';
@@ -20,9 +21,13 @@ const standbyAfterMs = 1_000;
 /** After this long, each node has a new report of the others. */
 const reportedAfterMs = 3_000;
 
+const switchesNeedStart = '@accounts or @noSocial has changed. To use that, stop this command and start it again.';
+
 export interface FollowSchemaOptions {
   /** With which the nodes are started. */
   readonly ownSchema: OwnSchema;
+  /** The switches as the command line has them; empty: not given. */
+  readonly switchFlags: Readonly<Record<SwitchName, string>>;
   readonly supervisor: Pick<Supervisor, 'allNodes' | 'nodes' | 'restartOneByOne'>;
   /** With the role `operate`; null: the nodes need none. */
   readonly token: string | null;
@@ -152,6 +157,7 @@ export class SchemaFollower {
     const names = paths.map((path) => relative(ownSchema.workingFolder, path)).join(', ');
     if (Object.values(textsOf(files)).every((text) => text.trim() === ''))
       return say(`${names} has no types any more. The nodes go on with those that they have.`);
+    if (this.#changesSwitches()) return this.#sayRefused(names, [switchesNeedStart]);
     const { code, schema } = files;
     // The first functions of an app add the jobs to its schema.
     const isSameSchema = isDeepStrictEqual(schema, given?.schema) && code?.file === given?.code?.file;
@@ -165,6 +171,16 @@ export class SchemaFollower {
     } finally {
       this.#changingUntilMs = performance.now() + reportedAfterMs;
     }
+  }
+
+  /** Tokens, the bot and the demo of a running cluster depend on its switches. */
+  #changesSwitches(): boolean {
+    const { ownSchema: running, switchFlags } = this.#options;
+    const { accounts, social } = ownSchemaOf({
+      flags: { ...switchFlags, schema: running.path ?? '' },
+      env: process.env,
+    });
+    return accounts !== running.accounts || social !== running.social;
   }
 
   /** Gives all nodes the functions, which they check themselves. Returns false if one of them needs a restart instead. */

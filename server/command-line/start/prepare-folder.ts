@@ -86,7 +86,7 @@ async function checkNodes([first]: readonly NodeProcessOptions[], options: Prepa
     // Without people or other tokens, the nodes would refuse every client and command.
     if (needsSubject && (declarations.rules?.subject ?? null) === null)
       throw new UsageError(
-        '--accounts with --no-social needs a type for people: mark the property that names them with @subject. Nothing was started.',
+        'An app with @accounts and @noSocial needs a type for people: mark the property that names them with @subject. Nothing was started.',
       );
   }
   return config;

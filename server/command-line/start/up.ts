@@ -60,7 +60,8 @@ export async function up(command: UpCommand): Promise<void> {
   if (notPlanned !== null) say(notPlanned);
   const helpers: ChildProcess[] = [];
   const stopped = stopOnSignal(supervisor, helpers, lock, say);
-  const follower = new SchemaFollower({ ownSchema, supervisor, token, say });
+  const switchFlags = { accounts: command.accounts, social: command.social };
+  const follower = new SchemaFollower({ ownSchema, switchFlags, supervisor, token, say });
   supervisor.start();
   const stopFollowing = followAdded(supervisor, plan, say);
   const stopWarning = followDegraded(

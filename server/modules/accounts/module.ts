@@ -6,7 +6,7 @@ import { FoldNamesTask } from './fold-names-task.ts';
 import { accountResolvers } from './resolvers.ts';
 import { withAccounts } from './schema.ts';
 
-/** Keeps stored accounts true, and checks the sessions of forwarded commands. So a node without `--accounts` can lead those with it. */
+/** Keeps stored accounts true, and checks the sessions of forwarded commands. So a node without accounts can lead those with them. */
 export const storedAccounts: Module = {
   operations: accountOperations,
   beforeCommand: inSession,

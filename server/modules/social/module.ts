@@ -24,7 +24,7 @@ export function socialGraph({ hasAccounts }: { readonly hasAccounts: boolean }):
   return {
     files: [file('social'), ...(hasAccounts ? [file('people')] : [])],
     laterFiles: [file('declared'), file('replies'), file('notices'), ...(hasAccounts ? [file('mutes')] : [])],
-    howToLeaveOut: 'leave out the built-in users and statuses with --no-social',
+    howToLeaveOut: 'leave out the built-in users and statuses with `extend schema @noSocial`',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
