@@ -38,11 +38,12 @@ test('the scripts, test files and benchmarks that the manual names exist', () =>
   expect(wrong).toEqual([]);
 });
 
-test('the headline figures of README.md are those of docs/performance.md', () => {
+test('the headline figures of README.md are those of the pages that it links to', () => {
   const statsIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];
   const headlines = statsIn(/^\[Measured\][^]*?^## /m.exec(read('README.md'))?.[0] ?? '');
   expect(headlines).not.toEqual([]);
-  expect(statsIn(read('docs/performance.md'))).toEqual(expect.arrayContaining([...headlines]));
+  const ofMemory = /^## Memory of a node$[^]*?^## /m.exec(read('docs/scaling.md'))?.[0] ?? '';
+  expect(statsIn(`${read('docs/performance.md')} ${ofMemory}`)).toEqual(expect.arrayContaining([...headlines]));
 });
 
 describePage('docs/reference/configuration.md', (page) => {
@@ -59,6 +60,8 @@ describePage('docs/reference/configuration.md', (page) => {
     machine.env['REDIS_URL'] = 'redis://127.0.0.1';
     await machine.run(page.take('tickMs=30'));
     expect(await machine.run('instaface config')).toMatch(/tickMs\W+30\b/);
+    await machine.run(page.take('instaface config NAME=', { NAME: 'tickMs' }));
+    expect(await machine.run('instaface config')).not.toMatch(/tickMs\W+30\b/);
   });
 
   test('names only commands and options that exist, like all other pages', async () => {
