@@ -747,6 +747,8 @@ export type Declared = {
   readonly maySetCreatedAt: Scalars['Boolean']['output'];
   /** The mutations that functions of the app answer. */
   readonly mutations: ReadonlyArray<DeclaredMutation>;
+  /** The names of the queries that functions of the app answer. */
+  readonly queries: ReadonlyArray<Scalars['String']['output']>;
   /**
    * What this client may do with an entity, so that a page can offer only that. The leader authorizes each mutation again. Null if there is no such
    * entity.

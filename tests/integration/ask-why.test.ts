@@ -85,7 +85,9 @@ test('each rule comes with its line, its origin and its steps', async () => {
 test('the reason names what decides beside the grants', async () => {
   const { why, write, tryAs, bob, club, note } = await startClub();
   expect(await why('ada', 'delete', { id: club })).toContain('the schema is strict, and Club has no @access(delete:)');
-  expect(await why(null, 'update')).toContain('A visitor may not update Note "plan". A client without an entity');
+  expect(await why(null, 'update')).toContain('A visitor may not update Note "plan". Visitors may change nothing.');
+  expect(await why(null, 'read')).toContain('no path leads to a visitor');
+  expect(await why('stranger', 'update')).toContain('A client without an entity may change nothing.');
   expect(await why('bob', 'update')).toContain('may not update Note "plan". This needs the right to read the entity.');
   expect(await why('bob', 'delete')).toContain('may delete Note "plan". The entity is hidden');
   await write({ updatePerson: { id: bob, isBanned: true } });

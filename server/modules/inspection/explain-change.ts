@@ -33,7 +33,7 @@ export function* explainChange(
     override nameOf(entity: Entity): string {
       return draft.isNew(entity.id) ? `the new ${entityTypeName(declarations, entity.type)}` : super.nameOf(entity);
     }
-  })(view.readerOf(draft), declarations, authorization.conditions);
+  })(view.readerOf(draft), declarations, authorization.conditions, { subject: command.actor ?? null });
   // Several operations may need the same right.
   const needs = new Map<string, ExplainedRight>();
   for (const [needed, decision] of decisions) {
@@ -76,7 +76,7 @@ function* explainNeeded(
     ...(right === 'write' && field !== undefined && { property: field }),
     what: whatOf(needed, ends, explainers.after),
     isAllowed: decision === 'allowed',
-    reason: reasonOf(needed, decision, rules),
+    reason: reasonOf(needed, decision, rules, explainers.before),
     rules,
   };
 }
@@ -88,13 +88,18 @@ function whatOf({ right, field, to, later }: NeededRight, ends: Ends, names: Cla
   return `${right} ${name}${right === 'update' && later ? ' afterwards' : ''}`;
 }
 
-function reasonOf({ rule }: NeededRight, decision: Decision, clauses: readonly ExplainedClause[]): string {
+function reasonOf(
+  { rule }: NeededRight,
+  decision: Decision,
+  clauses: readonly ExplainedClause[],
+  explainer: ClauseExplainer,
+): string {
   if (decision === 'unfounded')
     return 'The rule allows it only once the change is made, and a change cannot give the right to make it.';
   const holding = clauses.filter(({ holds }) => holds);
   if (decision === 'allowed') return holding.length > 0 ? 'A grant holds.' : 'It needs no grant of its own.';
   if (holding.some(({ isDenial }) => isDenial)) return 'A denial holds.';
-  if (holding.length > 0 || rule.grants === null) return 'A client without an entity may change nothing.';
+  if (holding.length > 0 || rule.grants === null) return explainer.changesNothing;
   if (rule.grants.length > 0) return 'No grant holds.';
   return `No rule grants it, so only operators may${rule.missing === undefined ? '' : explained(rule)}.`;
 }

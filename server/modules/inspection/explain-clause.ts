@@ -1,5 +1,6 @@
 /** Says why a grant or a denial holds or fails. It decides nothing: it asks the evaluator about the clause and its parts, and reads the graph to name them. */
 import { allOf, waitFor, type Waiting } from '#server/gateway/context/maybe-promise.ts';
+import type { Actor } from '#server/gateway/rules/actors.ts';
 import { ScannedReader, type RuleReader } from '#server/gateway/rules/scanned-reader.ts';
 import { declaredAssociation, type Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
@@ -30,12 +31,20 @@ const searchedMax = 2_000;
 const beyondBound = `goes on beyond ${repetitionsMax} steps, where a denial always holds`;
 
 export class ClauseExplainer {
+  /** Whether the client is not signed in. One who is signed in may lack an entity too. */
+  readonly #isVisitor: boolean;
   readonly #reader: RuleReader;
   readonly #declarations: Declarations;
   readonly #conditions: RuleConditions;
   readonly #scanned: ScannedReader;
 
-  constructor(reader: RuleReader, declarations: Declarations, conditions: RuleConditions) {
+  constructor(
+    reader: RuleReader,
+    declarations: Declarations,
+    conditions: RuleConditions,
+    actor: Pick<Actor, 'subject'>,
+  ) {
+    this.#isVisitor = actor.subject === null;
     this.#reader = reader;
     this.#declarations = declarations;
     this.#conditions = conditions;
@@ -89,12 +98,21 @@ export class ClauseExplainer {
       verdict('the condition on the caller', this.#conditions.concernsClient(clause), facts),
     ];
     const person = yield* this.person();
-    if (person === null) return told('the client has no entity');
+    if (person === null) return told(`${this.#isVisitor ? 'a visitor' : 'the client'} has no entity`);
     const ofEmail =
       caller.hasConfirmedEmail === null
         ? []
         : [`hasConfirmedEmail is ${hasConfirmedEmail(this.#declarations, person)}`];
     return told(...ofEmail, ...(yield* this.#facts(person, caller.where)));
+  }
+
+  get #stranger(): string {
+    return this.#isVisitor ? 'a visitor' : 'a client without an entity';
+  }
+
+  /** Why a client without an entity is refused a change that the rules would allow. */
+  get changesNothing(): string {
+    return `${this.#isVisitor ? 'Visitors' : 'A client without an entity'} may change nothing.`;
   }
 
   *person(): Waiting<Entity | null> {
@@ -105,9 +123,7 @@ export class ClauseExplainer {
   *#ofPath(path: Condition, start: Entity): Waiting<string[]> {
     const person = yield* this.person();
     if (person === null)
-      return [
-        (yield* this.#meets(start, [path])) ? `the path ${beyondBound}` : 'no path leads to a client without an entity',
-      ];
+      return [(yield* this.#meets(start, [path])) ? `the path ${beyondBound}` : `no path leads to ${this.#stranger}`];
     if (path.kind === 'associated') return yield* this.#ofStep(path, [start], person);
     return [`the entity is ${start.id === person.id ? '' : 'not '}${this.nameOf(person)}`];
   }

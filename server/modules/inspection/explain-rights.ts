@@ -78,7 +78,7 @@ function* judgeChange(question: Question, right: 'update' | 'delete', read: Verd
   const verdict = yield* judge(question, ruleOf);
   if (declarations.rules === undefined) return verdict;
   if (declarations.rules.subject !== null && (yield* waitFor(authorizer.subject())) === null)
-    return { ...verdict, isAllowed: false, reason: 'A client without an entity may change nothing.' };
+    return { ...verdict, isAllowed: false, reason: question.clauses.changesNothing };
   const ofAll = yield* judge(question, (rules) => ruleOfAction(rules, anyChange));
   if (!ofAll.isAllowed)
     return {

@@ -9,7 +9,7 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Module } from '../module.ts';
 import { previewDeletion } from './deletion-preview.ts';
-import { describeMutations } from './own-mutations.ts';
+import { describeMutations, ownQueries } from './own-functions.ts';
 import { why } from './why.ts';
 
 export const inspection: Module = {
@@ -18,6 +18,7 @@ export const inspection: Module = {
     Declared: {
       subject: (_, _args, { declarations }) => subjectOf(declarations),
       jobType: (_, _args, { declarations }, info) => jobTypeOf(declarations, info),
+      queries: (_, _args, _context, { schema }) => ownQueries(schema),
       mutations: (_, _args, _context, { schema }) => describeMutations(schema),
       functionLog: (_, _args, context, info) => {
         if (context.isRestricted) throw new GraphError('FORBIDDEN', 'only operators may read the log of functions');

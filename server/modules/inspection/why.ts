@@ -23,7 +23,7 @@ export function* why(context: OperationContext, args: DeclaredWhyArgs, schema: G
   const { unfiltered: reader, inForce: declarations } = context;
   const actor = yield* actorOf(context, args);
   const authorizer = new ReadAuthorizer({ reader, declarations, actor, history: context });
-  const clauses = new ClauseExplainer(reader, declarations, yield* waitFor(authorizer.conditions()));
+  const clauses = new ClauseExplainer(reader, declarations, yield* waitFor(authorizer.conditions()), actor);
   const person = yield* clauses.person();
   const who = person ? clauses.nameOf(person) : actor.subject === null ? 'A visitor' : JSON.stringify(actor.subject);
   const { right } = args;
