@@ -1,6 +1,6 @@
 import { parse } from 'graphql';
 import { expect, test } from 'vitest';
-import { examplesOfType } from './examples.ts';
+import { examplesOfType, socialExamples } from './examples.ts';
 
 test('the examples of a type use its own queries and mutations, with a value for each required field', () => {
   const required = (name: string, type: string | null, values: readonly string[] | null = null) => ({
@@ -12,10 +12,19 @@ test('the examples of a type use its own queries and mutations, with a value for
   const photo = { type: 'Photo', singular: 'photo', plural: 'photos', properties: [{ name: 'url', maxLength: null }] };
   const queries = examplesOfType(photo, { inputFields }).map(({ query }) => query);
   for (const query of queries) expect(() => parse(query)).not.toThrow();
-  expect(queries[0]).toContain('photos(first: 10)');
-  expect(queries[0]).toContain('nodes { id url }');
-  expect(queries[1]).toContain(
-    'createPhoto(input: { url: "example", kind: SEA, sizes: [], idempotencyKey: "playground-photo" })',
-  );
-  expect(queries[2]).toContain('entitiesChanged(types: ["Photo"])');
+  const [read, write, follow] = queries.map((query) => query.replaceAll(/\s+/g, ' '));
+  expect(read).toContain('photos(first: 10)');
+  expect(read).toContain('nodes { id url }');
+  expect(write).toContain('createPhoto(input: { url: "example" kind: SEA sizes: [] idempotencyKey: "photo-1" })');
+  expect(follow).toContain('entitiesChanged( types: ["Photo"] )');
+});
+
+test('the examples fit an editor of 36 columns and 30 lines, however many properties a type has', () => {
+  const properties = Array.from({ length: 40 }, (_, nth) => ({ name: `best${nth}kSeconds`, maxLength: null }));
+  const own = examplesOfType({ type: 'Activity', singular: 'activity', plural: 'activities', properties }, null);
+  for (const query of [...socialExamples, ...own.map((example) => example.query)]) {
+    const lines = query.split('\n');
+    expect(lines.filter((line) => line.length > 36)).toEqual([]);
+    expect(lines.length).toBeLessThanOrEqual(30);
+  }
 });

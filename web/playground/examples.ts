@@ -12,7 +12,19 @@ const nobody = 'the id of a person';
 /** Time limit for finding the types, and for finding a person. The editors open only afterwards, but without these the examples do not work. */
 const foundWithinMs = 5_000;
 
-const read = `# Reads. Ctrl+Enter runs it; any node answers.
+// The lines of the examples have at most 36 characters. So many fit on a phone, and beside the open documentation.
+const aboutReads = `# Ctrl+Enter runs it.
+# Any node answers.`;
+
+const aboutWrites = `# The answer names the commit.
+# Sent again with the same key,
+# it takes effect once.`;
+
+const commit = `commit {
+      index term leader replayed
+    }`;
+
+const read = `${aboutReads}
 query Read {
   mostConnected(first: 3) {
     name
@@ -21,43 +33,73 @@ query Read {
       nodes { handle name }
     }
     timeline(first: 5) {
-      edges { node { kind time status { text author { name } likedBy { totalCount } } } }
+      edges {
+        node {
+          kind
+          time
+          status {
+            text
+            author { name }
+            likedBy { totalCount }
+          }
+        }
+      }
     }
   }
 }
 `;
 
-const write = `# Writes. The answer names the commit; sent again with the same key, it takes effect once.
+const write = `${aboutWrites}
 mutation Write {
-  createUser(input: { handle: "ada", name: "Ada Lovelace", idempotencyKey: "playground-ada" }) {
+  createUser(input: {
+    handle: "ada"
+    name: "Ada Lovelace"
+    idempotencyKey: "playground-ada"
+  }) {
     user { id name version }
-    commit { index term leader replayed }
+    ${commit}
   }
 }
 `;
 
-const watchCluster = `# Watches the cluster: who leads, how far each node is.
+const watchCluster = `# Who leads, and how far
+# each node is.
 subscription WatchCluster {
   cluster {
     term
     leader { id }
-    nodes { id role appliedIndex plugged reachable cache { hitRate } }
+    nodes {
+      id role appliedIndex
+      plugged reachable
+      cache { hitRate }
+    }
   }
 }
 `;
 
-const follow = `# Follows a person, on any node: new friends, posts and likes, with the commits that made them.
+const follow = `# New friends, posts and likes
+# of a person, with their commits.
 subscription Follow($person: ID!) {
-  associationsChanged(from: [$person]) {
+  associationsChanged(
+    from: [$person]
+  ) {
     kind
     type
     to
-    association { to { ... on User { name } ... on Status { text } } }
+    association {
+      to {
+        ... on User { name }
+        ... on Status { text }
+      }
+    }
     totalCount
     commit { index leader }
   }
 }
 `;
+
+/** The examples of an app without types of its own, apart from the variables. */
+export const socialExamples = [read, write, watchCluster, follow] as const;
 
 /** The operations in the tabs on a first visit. The last one follows a person of this graph. */
 export async function examples(): Promise<readonly Example[]> {
@@ -135,33 +177,44 @@ export function examplesOfType(
   input: CreateInput | null,
 ): readonly { readonly query: string }[] {
   const required = (input?.inputFields ?? []).filter((field) => field.type.kind === 'NON_NULL');
-  const fields = ['id', ...listedOf({ properties }).map(({ name }) => name)].join(' ');
+  const shown = listedOf({ properties }).slice(0, PROPERTIES_MAX);
+  const fields = ['id', ...shown.map(({ name }) => name)].join('\n      ');
   const given = required.map((field) => `${field.name}: ${literalOf(field.type.ofType)}`);
   return [
     {
-      query: `# Reads. Ctrl+Enter runs it; any node answers.
+      query: `${aboutReads}
 query Read {
   ${plural}(first: 10) {
     totalCount
-    nodes { ${fields} }
+    nodes {
+      ${fields}
+    }
   }
 }
 `,
     },
     {
-      query: `# Writes. The answer names the commit; sent again with the same key, it takes effect once.
+      query: `${aboutWrites}
 mutation Write {
-  create${type.charAt(0).toUpperCase()}${type.slice(1)}(input: { ${[...given, `idempotencyKey: "playground-${singular}"`].join(', ')} }) {
-    ${singular} { ${fields} version }
-    commit { index term leader replayed }
+  create${type.charAt(0).toUpperCase()}${type.slice(1)}(input: {
+    ${[...given, `idempotencyKey: "${singular}-1"`].join('\n    ')}
+  }) {
+    ${singular} {
+      ${fields}
+      version
+    }
+    ${commit}
   }
 }
 `,
     },
     {
-      query: `# Follows all entities of the type, on any node, with the commits that changed them.
+      query: `# Each change of an entity
+# of the type, with its commit.
 subscription Follow {
-  entitiesChanged(types: ["${type}"]) {
+  entitiesChanged(
+    types: ["${type}"]
+  ) {
     kind
     entity { id properties }
     commit { index leader }
@@ -172,12 +225,15 @@ subscription Follow {
   ];
 }
 
+/** An example shows only the first properties, so that it needs no scrolling. */
+const PROPERTIES_MAX = 5;
+
 const literals: Readonly<Record<string, string>> = {
   Int: '1',
   Float: '1.5',
   Boolean: 'true',
   DateTime: '"2026-01-01T00:00:00Z"',
-  ID: '"the id of another entity"',
+  ID: '"an id"',
   JSON: '{}',
 };
 

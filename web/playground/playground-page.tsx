@@ -3,6 +3,7 @@ import { GraphiQL } from 'graphiql';
 import { Suspense, use, useRef, useState, useEffect } from 'react';
 import type { ComponentProps, KeyboardEvent, ReactNode } from 'react';
 import { useGraphiQL, useGraphiQLActions } from '@graphiql/react';
+import { DocExplorerStore } from '@graphiql/plugin-doc-explorer';
 import { Plus, X, Link2 } from 'lucide-react';
 import type { Sink } from '#server/client/client.ts';
 import { graph, pagePath } from '../connection/page-client.ts';
@@ -12,6 +13,7 @@ import { browserStorage } from '../parts/stored.ts';
 import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
 import { AnswerSources } from './answer-sources.tsx';
+import { appDocs } from './app-docs.tsx';
 import { examples } from './examples.ts';
 import { plansOption, PlansSwitch } from './plans-switch.tsx';
 import { namedByItsDocument, isStream, post } from './run-operation.ts';
@@ -63,13 +65,17 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
         {...(query === null ? {} : { initialQuery: query })}
         {...(variables === null ? {} : { initialVariables: variables })}
         {...(props.operationName === undefined ? {} : { operationName: props.operationName })}
+        referencePlugin={appDocs}
         storage={editorStorage}
         forcedTheme={theme}
         showPersistHeadersSettings={false}
         onTabChange={onTabChange}
       >
         <GraphiQL.Logo>
-          <OperationTabs />
+          <DocExplorerStore>
+            <OperationTabs />
+          </DocExplorerStore>
+          <EditorLook />
         </GraphiQL.Logo>
         <GraphiQL.Footer>
           <AnswerSources />
@@ -77,6 +83,21 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
       </GraphiQL>
     </div>
   );
+}
+
+/** Gives the editors the font of the page, and wraps long lines, so that nothing runs off them. */
+function EditorLook(): null {
+  const query = useGraphiQL(({ queryEditor }) => queryEditor);
+  const variables = useGraphiQL(({ variableEditor }) => variableEditor);
+  const headers = useGraphiQL(({ headerEditor }) => headerEditor);
+  const response = useGraphiQL(({ responseEditor }) => responseEditor);
+  useEffect(() => {
+    const fontFamily = getComputedStyle(document.documentElement).getPropertyValue('--mono');
+    for (const editor of [query, variables, headers, response])
+      editor?.updateOptions({ fontFamily, fontSize: 13, wordWrap: 'on', wrappingIndent: 'indent' });
+    query?.updateOptions({ folding: false, lineDecorationsWidth: 8, scrollbar: { verticalScrollbarSize: 6 } });
+  }, [query, variables, headers, response]);
+  return null;
 }
 
 /** GraphiQL asks for the `length` only after a write has failed, which none does here. */
@@ -161,6 +182,8 @@ function useWayOut(): (event: KeyboardEvent) => void {
 export function OperationTabs(): ReactNode {
   const tabs = useGraphiQL(({ tabs: all }) => all);
   const active = useGraphiQL(({ activeTabIndex }) => activeTabIndex);
+  // The editor loads later, and always begins with the text of the first tab. Another tab would then show that text.
+  const isLoading = useGraphiQL(({ queryEditor }) => queryEditor === undefined);
   const actions = useGraphiQLActions();
   const close = (index: number): void => {
     if (tabs.length > 1) actions.closeTab(index);
@@ -174,7 +197,7 @@ export function OperationTabs(): ReactNode {
     event.currentTarget.querySelectorAll<HTMLElement>('[role=tab]')[next]?.focus();
   };
   return (
-    <div className="operation-tabs">
+    <div className="operation-tabs" inert={isLoading}>
       <div role="tablist" aria-label="Operations" onKeyDown={onKeyDown}>
         {tabs.map(({ id, title }, index) => (
           <button

@@ -359,6 +359,11 @@ export type AppQueryVariables = Exact<{ [key: string]: never; }>;
 
 export type AppQuery = { declared: { jobType: string | null, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
 
+export type AppNamesQueryVariables = Exact<{ [key: string]: never; }>;
+
+
+export type AppNamesQuery = { declared: { jobType: string | null, queries: Array<string>, mutations: Array<{ name: string }>, entityTypes: Array<{ type: string, singular: string, plural: string, search: string | null, aggregate: string, create: string, update: string, delete: string }> } };
+
 export type FunctionLogQueryVariables = Exact<{ [key: string]: never; }>;
 
 
@@ -946,6 +951,27 @@ export const AppDocument = gql`
   }
 }
     ${PropertyOfTypeFragmentDoc}` as unknown as DocumentNode<AppQuery, AppQueryVariables>;
+export const AppNamesDocument = gql`
+    query AppNames {
+  declared {
+    jobType
+    queries
+    mutations {
+      name
+    }
+    entityTypes {
+      type
+      singular
+      plural
+      search
+      aggregate
+      create
+      update
+      delete
+    }
+  }
+}
+    ` as unknown as DocumentNode<AppNamesQuery, AppNamesQueryVariables>;
 export const FunctionLogDocument = gql`
     query FunctionLog {
   declared {
