@@ -67,7 +67,7 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await phones(page).toEqual(['555 0102']);
     await checkEveryLook(page);
 
-    await open('Home');
+    await open('Data');
     await click(page, 'borrow');
     await pick(page, 'tool', 'Drill');
     await page.locator('.chosen button:focus').waitFor();

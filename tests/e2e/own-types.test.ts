@@ -47,7 +47,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     expect(await axeViolations(page)).toEqual([]);
     expect(refused).toEqual([]);
 
-    await page.getByRole('link', { name: 'Home' }).click();
+    await page.getByRole('link', { name: 'Data', exact: true }).click();
     await page.getByRole('link', { name: 'Query it' }).click();
     await page.locator('.graphiql-query-editor .view-lines').first().waitFor({ timeout: boundMs });
     await page.getByRole('tab', { name: 'Write', exact: true }).click();

@@ -257,7 +257,7 @@ describeWithService('the console', findChromium(), (chromium: ChromiumService) =
     });
     const plugs = others.map((node) => page.getByRole('switch', { name: `${node.options.id} plugged in` }));
     for (const plug of plugs) await plug.click();
-    await page.getByText('1 of 3 voters are connected, 2 are needed.').waitFor();
+    await page.getByText('1 of 3 voters is connected, 2 are needed.').waitFor();
     const leaderless = page.locator('[data-figure=leader] dd').filter({ hasText: /^none, \d/ });
     const since = await leaderless.innerText();
     await waitFor('the time without a leader to go on', async () => (await leaderless.innerText()) !== since);

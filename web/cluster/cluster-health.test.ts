@@ -22,7 +22,7 @@ describe('the notices', () => {
     });
     expect([of(away, nodeOf('n3'), nodeOf('n4'), nodeOf('n5')), of(nodeOf('n2')), of()]).toEqual([
       ['Still working without n2: n1 is the leader; 3 of 4 followers connected. One more node may fail.'],
-      ['All is well: n1 is the leader; 1 of 1 followers connected. Changes stop if a node fails.'],
+      ['All is well: n1 is the leader; 1 of 1 follower connected. Changes stop if a node fails.'],
       ['All is well: n1 is the leader and the only node.'],
     ]);
     expect(noticesOf(telemetryOf(null), 0)).toEqual([]);
@@ -95,7 +95,7 @@ describe('the notices', () => {
   it('say what no quorum means', () => {
     const nodes = [nodeOf('n1'), nodeOf('n2', { plugged: false }), nodeOf('n3', { plugged: false })];
     expect(texts(clusterOf({ nodes, leader: null, hasQuorum: false }))[0]).toMatch(
-      /^No majority: 1 of 3 voters are connected, 2 are needed/,
+      /^No majority: 1 of 3 voters is connected, 2 are needed/,
     );
   });
 });

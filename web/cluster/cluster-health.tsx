@@ -2,7 +2,7 @@ import { CircleCheck, TriangleAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useConnection } from '../connection/page-client.ts';
 import { useNow } from '../parts/time.tsx';
-import { formatDuration } from '../parts/format.ts';
+import { countOf, formatDuration, wordFor } from '../parts/format.ts';
 import { useTelemetry } from './telemetry/cluster-feed.ts';
 import { healthOf, newestCommit, quorumOf, statusOf, type Health } from './telemetry/cluster-reading.ts';
 import { readLinks } from './telemetry/link-reading.ts';
@@ -96,9 +96,9 @@ function usualNotice(cluster: ClusterState): Notice {
   const name = leader?.id ?? 'No node';
   if (nodes.length === 1)
     return { tone: 'calm', title: 'All is well', text: `${name} is the leader and the only node.` };
-  const text = `${name} is the leader; ${others.length - away.length} of ${others.length} followers connected. ${whatMayFail(cluster, away)}`;
+  const text = `${name} is the leader; ${others.length - away.length} of ${countOf(others.length, 'follower', 'followers')} connected. ${whatMayFail(cluster, away)}`;
   if (away.length === 0) return { tone: 'calm', title: 'All is well', text };
-  const without = away.length === 1 ? away[0]?.id : `${away.length} nodes`;
+  const without = away.length === 1 ? away[0]?.id : countOf(away.length, 'node', 'nodes');
   return { tone: 'warn', title: `Still working without ${without}`, text };
 }
 
@@ -108,7 +108,7 @@ function whatMayFail(cluster: ClusterState, away: readonly NodeState[]): string 
   const spare = voters - away.filter(({ voter }) => voter).length - needed;
   const isOneAway = away.length > 0;
   if (spare <= 0) return `Changes stop if ${isOneAway ? 'another' : 'a'} node fails.`;
-  return `${spare === 1 ? 'One' : spare} ${isOneAway ? 'more ' : ''}${spare === 1 ? 'node' : 'nodes'} may fail.`;
+  return `${spare === 1 ? 'One' : spare} ${isOneAway ? 'more ' : ''}${wordFor(spare, 'node', 'nodes')} may fail.`;
 }
 
 /** A new leader first has to connect to the database. Only an outage that lasts longer is reported. */
@@ -122,7 +122,7 @@ const DATABASE_AWAY: Notice = {
 const HEALTH_NOTICES: Record<Exclude<Health, 'well'>, (cluster: ClusterState) => Notice> = {
   'no-quorum': (cluster) => {
     const { connected, voters, needed } = quorumOf(cluster);
-    const text = `${connected} of ${voters} voters are connected, ${needed} are needed. Data may be old; changes are refused.`;
+    const text = `${connected} of ${countOf(voters, 'voter', 'voters')} ${wordFor(connected, 'is', 'are')} connected, ${countOf(needed, 'is', 'are')} needed. Data may be old; changes are refused.`;
     return { tone: 'bad', title: 'No majority', text };
   },
   'no-leader': (cluster) => ({ tone: 'warn', title: 'No leader', text: leaderlessText(cluster) }),
@@ -157,7 +157,7 @@ function leaderlessText(cluster: ClusterState): string {
   );
   if (candidates.length === 0) return 'Changes wait until one is elected.';
   const names = candidates.map((node) => node.id).join(' and ');
-  return `${names} ${candidates.length === 1 ? 'asks' : 'ask'} for votes.`;
+  return `${names} ${wordFor(candidates.length, 'asks', 'ask')} for votes.`;
 }
 
 /** A notice if two or more nodes report themselves as leader. */

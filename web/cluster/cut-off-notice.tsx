@@ -67,7 +67,7 @@ function Notice({ cutOff: { id, reason, behind } }: { readonly cutOff: CutOff })
         You are connected to {id}, which {REASONS[reason]}. It may show old data.{' '}
         {/* Hidden from screen readers, which would read every change of it. */}
         <span className="figure faint" aria-hidden>
-          {behind === 0n ? '' : `${countOf(Number(behind), 'entry', 'entries')} behind`}
+          {behind === 0n ? '' : `${countOf(behind, 'entry', 'entries')} behind`}
         </span>
       </p>
       {instead === null ? null : (

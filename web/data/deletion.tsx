@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { useMay } from '../connection/token.ts';
 import { DependentsDocument } from '../generated/later/graphql.ts';
-import { formatCount } from '../parts/format.ts';
+import { countOf } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { ErrorPanel, Problem, Skeleton } from '../parts/states.tsx';
 import { useOperation } from './entity-dialog.tsx';
@@ -19,7 +19,8 @@ interface DeletionProps {
 /** Says what goes with some entities, and deletes them. */
 export function Deletion({ type, entities, onDone, onClose }: DeletionProps): ReactNode {
   const { isSending, problem, setProblem, change } = useOperation();
-  const what = entities.length === 1 ? entities.map(labelOf).join() : `${entities.length} ${type.plural}`;
+  const what =
+    entities.length === 1 ? entities.map(labelOf).join() : countOf(entities.length, type.singular, type.plural);
   const deleteAll = async (part: readonly Labelled[]): Promise<boolean> => {
     const operations = part.map(({ id }) => ({ [type.delete]: { id } }));
     const outcome = await change(operations, `${part.length === 1 ? type.type : what} deleted`);
@@ -68,8 +69,8 @@ function Dependents({ ids }: { readonly ids: string[] }): ReactNode {
   const { deleted, restricting, isCut } = data.declared.deletion;
   const listed = (counts: typeof deleted): string => {
     const parts = counts.map(({ type, count }) => {
-      const name = types.find((each) => each.type === type)?.[count === 1 ? 'singular' : 'plural'];
-      return `${formatCount(count)} ${name ?? type}`;
+      const { singular = type, plural = type } = types.find((each) => each.type === type) ?? {};
+      return countOf(count, singular, plural);
     });
     return `${isCut ? 'at least ' : ''}${new Intl.ListFormat('en').format(parts)}`;
   };

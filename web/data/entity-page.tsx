@@ -7,6 +7,7 @@ import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
 import { AccountSection } from './account/account-section.tsx';
 import { AskWhy } from './app/ask-why.tsx';
+import { useApp } from './app/use-app.ts';
 import { AssociationLists, type EntityProps } from './association-lists.tsx';
 import { Deletion } from './deletion.tsx';
 import { entityDocument, type Entity } from './entity-documents.ts';
@@ -15,6 +16,7 @@ import { edgeValuesOf, labelOf, type Association, type EntityType, type Labelled
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { useRights, type Rights } from './own-rights.ts';
 import { OfType } from './of-type.tsx';
+import { shownProperties } from './shown-fields.ts';
 import '../styles/data.css';
 
 export interface EntityPageProps {
@@ -75,6 +77,7 @@ function KnownEntity(
 
 function Fields(props: { readonly type: EntityType; readonly entity: Entity; readonly rights: Rights }): ReactNode {
   const { type, entity, rights } = props;
+  const { jobType } = useApp();
   const time = { type: 'DateTime', isList: false };
   const isLong = (value: unknown): boolean => typeof value === 'string' && value.length > 2_000;
   const row = (name: string, description: string | null, shown: ReactNode): ReactNode => (
@@ -85,20 +88,20 @@ function Fields(props: { readonly type: EntityType; readonly entity: Entity; rea
   );
   return (
     <dl className="properties">
-      {type.properties.map((property) =>
-        row(
-          property.name,
-          property.description,
-          rights.unreadable.includes(property.name) ? (
-            <span className="faint">You may not read this.</span>
-          ) : (
-            <FieldValue property={{ ...property, isGuarded: false }} value={entity[property.name]} />
-          ),
-        ),
-      )}
       {type.associations
         .filter(({ isList }) => !isList)
         .map((association) => row(association.field, association.description, <Single {...{ entity, association }} />))}
+      {shownProperties(type, jobType).map(({ property, ...shown }) =>
+        row(
+          shown.heading,
+          shown.description,
+          rights.unreadable.includes(property.name) ? (
+            <span className="faint">You may not read this.</span>
+          ) : (
+            <FieldValue {...shown} property={{ ...property, isGuarded: false }} value={shown.valueIn(entity)} />
+          ),
+        ),
+      )}
       {row('id', null, <span className="figure faint">{entity.id}</span>)}
       {row('created', null, <FieldValue property={time} value={entity.createdAt} />)}
       {row('changed', null, <FieldValue property={time} value={entity.updatedAt} />)}

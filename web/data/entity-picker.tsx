@@ -23,6 +23,8 @@ interface EntityPickerProps {
   readonly types: readonly EntityType[];
   /** The chosen entity (`writeReference`). */
   readonly written: string;
+  /** False: the list would cover something that the reader wants to see first. */
+  readonly opensOnFocus?: boolean;
   readonly isInvalid?: boolean;
   readonly describedBy?: string | undefined;
   readonly onWrite: (written: string) => void;
@@ -48,8 +50,8 @@ export function EntityPicker(props: EntityPickerProps): ReactNode {
 }
 
 function SearchBox(props: EntityPickerProps): ReactNode {
-  const { among: names, types, onWrite } = props;
-  const { text, isOpen, clear, box } = usePicker();
+  const { among: names, types, onWrite, opensOnFocus = true } = props;
+  const { text, isOpen, clear, box } = usePicker({ opensOnFocus });
   const among = useMemo(() => types.filter(({ type }) => names.includes(type)), [types, names]);
   const search = { among, types, first: FOUND_OF_EACH, isPaused: !isOpen };
   const { entities, isSearching, hasFailed } = useEntitySearch(text, search);

@@ -6,32 +6,50 @@ import { graph } from '../connection/page-client.ts';
 import { formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import type { Page } from '../social/lists/paged-list.tsx';
+import { useApp } from './app/use-app.ts';
 import { countDocument, type Entity, type ListVariables } from './entity-documents.ts';
-import { labelOfType, listedOf, type EntityType, type Labelled, type Property } from './entity-types.ts';
+import { labelOfType, listedOf, type EntityType, type Labelled } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { indexedOf, nextSort } from './list-conditions.ts';
+import { shownProperties } from './shown-fields.ts';
 
 /** A column of a table of entities. */
 interface Column {
-  readonly name: string;
+  readonly heading: string;
   readonly description: string | null;
-  /** The property that the column shows. Null if it shows the entity to which a single association leads. */
-  readonly property: Pick<Property, 'type' | 'isList'> | null;
+  /** The field that it shows, by which the table may be sorted. */
+  readonly field: string;
+  readonly cell: (entity: Entity) => ReactNode;
 }
 
-/** The label is in the first column, which links to the entity. `known`: a field that is the same for all of them. */
-function columnsOf(type: EntityType, known: string | undefined): readonly Column[] {
+/**
+ * The columns after the label, which links to the entity. Single associations come first, since they tell whose entity it is.
+ * `known`: a field that is the same for all of them.
+ */
+function useColumns(type: EntityType, known: string | undefined): readonly Column[] {
   const label = labelOfType(type);
   const time = { type: 'DateTime', isList: false };
+  const properties = listedOf(type).filter((property) => property !== label);
   return [
-    ...listedOf(type)
-      .filter((property) => property !== label)
-      .map((each) => ({ ...each, property: each })),
     ...type.associations
       .filter(({ field, isList }) => !isList && field !== known)
-      .map(({ field, description }) => ({ name: field, description, property: null })),
-    { name: 'createdAt', description: null, property: time },
-    { name: 'updatedAt', description: null, property: time },
+      .map(({ field, description }) => ({
+        heading: field,
+        description,
+        field,
+        cell: (entity: Entity) => <EntityLink entity={(entity[field] as Labelled | null | undefined) ?? null} />,
+      })),
+    ...shownProperties({ type: type.type, properties }, useApp().jobType).map((shown) => ({
+      ...shown,
+      field: shown.property.name,
+      cell: (entity: Entity) => <FieldValue {...shown} value={shown.valueIn(entity)} />,
+    })),
+    ...['createdAt', 'updatedAt'].map((field) => ({
+      heading: field,
+      description: null,
+      field,
+      cell: (entity: Entity) => <FieldValue property={time} value={entity[field]} />,
+    })),
   ];
 }
 
@@ -55,7 +73,7 @@ interface EntityTableProps {
 export function EntityTable({ type, known, sort, onSort, rows, added = [], control }: EntityTableProps): ReactNode {
   const label = labelOfType(type)?.name ?? type.singular;
   const sorted = new Set(onSort === undefined ? [] : indexedOf(type).map(({ name }) => name));
-  const head = (name: string, description: string | null, before?: ReactNode): ReactNode => {
+  const head = ({ heading, description, field: name }: Omit<Column, 'cell'>, before?: ReactNode): ReactNode => {
     const order = sort === name ? 'ascending' : sort === `-${name}` ? 'descending' : undefined;
     const Arrow = order === 'descending' ? ArrowDown : ArrowUp;
     return (
@@ -63,28 +81,31 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
         {before}
         {sorted.has(name) ? (
           <button type="button" className="sort" onClick={() => onSort?.(nextSort(name, sort))}>
-            {name}
+            {heading}
             {order === undefined ? null : <Arrow size={12} aria-hidden />}
           </button>
         ) : (
-          name
+          heading
         )}
       </th>
     );
   };
-  const columns = columnsOf(type, known);
+  const columns = useColumns(type, known);
   return (
     <div className="table-frame" role="region" aria-label={`Table of ${type.plural}`} tabIndex={0}>
       <table className="entities">
         <thead>
           <tr>
-            {head(label, labelOfType(type)?.description ?? null, control?.(null))}
+            {head(
+              { heading: label, description: labelOfType(type)?.description ?? null, field: label },
+              control?.(null),
+            )}
             {added.map(([name]) => (
               <th key={name} scope="col">
                 {name}
               </th>
             ))}
-            {columns.map(({ name, description }) => head(name, description))}
+            {columns.map((column) => head(column))}
           </tr>
         </thead>
         <tbody>
@@ -100,7 +121,7 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
                     <td key={name}>{cell({ node, ...edge })}</td>
                   ))}
                   {columns.map((column) => (
-                    <td key={column.name}>{cellOf(node, column)}</td>
+                    <td key={column.field}>{column.cell(node)}</td>
                   ))}
                 </tr>
               ),
@@ -109,11 +130,6 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
       </table>
     </div>
   );
-}
-
-function cellOf(entity: Entity, { name, property }: Column): ReactNode {
-  if (property !== null) return <FieldValue property={property} value={entity[name]} />;
-  return <EntityLink entity={(entity[name] as Labelled | null | undefined) ?? null} />;
 }
 
 /** What follows the rows of a live list: why there are none, or a button for more. */

@@ -1,8 +1,8 @@
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { useMay } from '../connection/token.ts';
 import { PicturesInValue } from '../social/pictures/shown-pictures.tsx';
-import { formatTime } from '../parts/format.ts';
+import { beginningOf, countOf, formatTime } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ExactTime } from '../parts/time.tsx';
 import { labelOf, ownLabelOf, type Labelled, type Property } from './entity-types.ts';
@@ -18,15 +18,23 @@ function Unreadable(): ReactNode {
 interface FieldValueProps {
   readonly property: Pick<Property, 'type' | 'isList'> & Partial<Pick<Property, 'isGuarded' | 'isComputed'>>;
   readonly value: unknown;
+  readonly isProblem?: boolean;
 }
 
 /** The value of a property, as a page shows it. */
-export function FieldValue({ property, value }: FieldValueProps): ReactNode {
+export function FieldValue({ property, value, isProblem = false }: FieldValueProps): ReactNode {
   if (value === null || value === undefined) return property.isGuarded === true ? <Unreadable /> : none;
+  if (isProblem)
+    return (
+      <span className="written problem" title={stringOrJson(value)}>
+        {stringOrJson(value)}
+      </span>
+    );
   if (property.type === 'Picture' || property.type === 'PrivatePicture')
     return <PicturesInValue value={value}>{stringOrJson(value)}</PicturesInValue>;
   // An enum of the app may be called File too.
   if (isFileType(property.type) && stringOrJson(value).includes('files/')) return <FileLinks value={value} />;
+  if (property.type === 'JSON' && typeof value === 'object') return <Json value={value} />;
   if (property.isList && Array.isArray(value)) {
     const texts = value.map(stringOrJson).map((text) => (property.type === 'DateTime' ? formatTime(text) : text));
     return <span className="written">{texts.join(', ')}</span>;
@@ -35,7 +43,7 @@ export function FieldValue({ property, value }: FieldValueProps): ReactNode {
   if (typeof value === 'string')
     return (
       <span className="written" dir="auto">
-        <LinkedText text={value} />
+        <LinkedText text={value} isPost={false} />
       </span>
     );
   // An average has 17 digits.
@@ -46,6 +54,29 @@ export function FieldValue({ property, value }: FieldValueProps): ReactNode {
       </span>
     );
   return <span className="figure">{stringOrJson(value)}</span>;
+}
+
+const UNFOLDED_CHARACTERS_MAX = 60;
+
+/** Long JSON is folded to one line: the length of a list, or the beginning of an object. */
+function Json({ value }: { readonly value: object }): ReactNode {
+  const [isOpen, setIsOpen] = useState(false);
+  const text = JSON.stringify(value);
+  if (text.length <= UNFOLDED_CHARACTERS_MAX) return <span className="figure">{text}</span>;
+  return (
+    <details className="json figure" onToggle={(event) => setIsOpen(event.currentTarget.open)}>
+      <summary>
+        {Array.isArray(value) ? countOf(value.length, 'item', 'items') : beginningOf(text, UNFOLDED_CHARACTERS_MAX)}
+      </summary>
+      {isOpen ? (
+        <pre className="scroll-box" tabIndex={0}>
+          {Array.isArray(value)
+            ? `[\n${value.map((item) => `  ${JSON.stringify(item)}`).join(',\n')}\n]`
+            : JSON.stringify(value, null, 2)}
+        </pre>
+      ) : null}
+    </details>
+  );
 }
 
 function stringOrJson(value: unknown): string {

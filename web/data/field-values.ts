@@ -1,6 +1,6 @@
 /** Values of properties as people write them in a form, and back. An empty text stands for no value. */
 import { readValue } from '../social/actions/own-properties.tsx';
-import { formatCount } from '../parts/format.ts';
+import { countOf, formatCount, wordFor } from '../parts/format.ts';
 import type { Property } from './entity-types.ts';
 
 /** What decides how a value is written. */
@@ -43,7 +43,7 @@ export function readField(property: Property, written: string): Read {
   const found = read[wrong];
   const { maxItems } = property;
   if (maxItems !== null && items.length > maxItems)
-    return { problem: `At most ${maxItems} lines, not ${items.length}.` };
+    return { problem: `At most ${countOf(maxItems, 'line', 'lines')}, not ${items.length}.` };
   if (found !== undefined && 'problem' in found) return { problem: `Line ${wrong + 1}: ${found.problem}` };
   return { value: read.flatMap((each) => ('value' in each ? [each.value] : [])) };
 }
@@ -93,7 +93,7 @@ function constraintProblem(property: Property, value: unknown): string | null {
 /** The constraint for readers: `From 1 to 5`, `At most 60 characters`. Null: there is none. */
 export function constraintText({ min, max, minLength, maxLength }: Property): string | null {
   const [least, most] = [min ?? minLength, max ?? maxLength];
-  const unit = minLength === null && maxLength === null ? '' : ' characters';
+  const unit = minLength === null && maxLength === null ? '' : ` ${wordFor(most ?? least, 'character', 'characters')}`;
   if (least !== null && most !== null) return `From ${least} to ${most}${unit}`;
   if (least !== null) return `At least ${least}${unit}`;
   return most === null ? null : `At most ${most}${unit}`;

@@ -8,6 +8,7 @@ import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useTitle } from '../parts/window.ts';
 import { urlOfOperation } from '../playground/operation-url.ts';
+import { countOf } from '../parts/format.ts';
 import { useSeesAccounts } from './account/sees-accounts.ts';
 import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
@@ -89,7 +90,9 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         control={mayWrite ? selection.checkbox : undefined}
       />
       {isScan && list.hasMore ? (
-        <p className="faint">Only the first {list.edges.length} rows were searched for these words.</p>
+        <p className="faint">
+          Only the first {countOf(list.edges.length, 'row was', 'rows were')} searched for these words.
+        </p>
       ) : null}
       <ListEnd
         list={{ ...list, edges: rows, isLoading: list.isLoading || (exact.isLoading && rows.length === 0) }}

@@ -15,7 +15,13 @@ export function OfType(props: {
     <div className="page data-page">
       <nav className="types" aria-label="Entity types">
         {types.map((each) => (
-          <Link key={each.type} to="/data/$type" params={{ type: each.type }} activeOptions={{ includeSearch: false }}>
+          <Link
+            key={each.type}
+            to="/data/$type"
+            params={{ type: each.type }}
+            activeOptions={{ includeSearch: false }}
+            ref={each === type ? showInRow : undefined}
+          >
             {each.type}
           </Link>
         ))}
@@ -36,4 +42,15 @@ export function OfType(props: {
       </div>
     </div>
   );
+}
+
+/** On a narrow screen the types are one row, which is scrolled to the open one. The page itself must not scroll. */
+function showInRow(link: HTMLElement | null): (() => void) | undefined {
+  const row = link?.parentElement;
+  if (!link || !row) return undefined;
+  const sizes = new ResizeObserver(() => {
+    row.scrollLeft = link.offsetLeft - row.offsetLeft - (row.clientWidth - link.offsetWidth) / 2;
+  });
+  sizes.observe(row);
+  return () => sizes.disconnect();
 }

@@ -1,4 +1,13 @@
-import { useEffect, useId, useState, type ComponentProps, type KeyboardEvent, type ReactNode } from 'react';
+import {
+  useEffect,
+  useId,
+  useLayoutEffect,
+  useRef,
+  useState,
+  type ComponentProps,
+  type KeyboardEvent,
+  type ReactNode,
+} from 'react';
 import { isComposing } from './keyboard.ts';
 
 export interface Choice {
@@ -91,8 +100,13 @@ type ChoiceListProps = Pick<ChoiceBoxProps, 'id' | 'choices' | 'list' | 'isShown
 };
 
 export function ChoiceList({ id, choices, chosen, list, isShown, children }: ChoiceListProps): ReactNode {
+  const element = useRef<HTMLUListElement>(null);
+  useLayoutEffect(() => (isShown && element.current ? floatOverDialog(element.current) : undefined));
   return (
     <ul
+      ref={element}
+      // The box keeps the focus, without which the list might close before the click.
+      onMouseDown={(event) => event.preventDefault()}
       id={id}
       role="listbox"
       aria-label={list.name}
@@ -107,8 +121,6 @@ export function ChoiceList({ id, choices, chosen, list, isShown, children }: Cho
           role="option"
           aria-selected={index === chosen}
           className="picker-option"
-          // The box keeps the focus, without which the list might close before the click.
-          onMouseDown={(event) => event.preventDefault()}
           onClick={(event) => run(event.shiftKey)}
         >
           {shows}
@@ -117,6 +129,42 @@ export function ChoiceList({ id, choices, chosen, list, isShown, children }: Cho
       {children}
     </ul>
   );
+}
+
+const GAP_PX = 5;
+/** Space for about five choices. */
+const BELOW_PX_MIN = 220;
+
+/**
+ * A dialog cuts off what reaches beyond it. So there the list is fixed to the window: below its field, or above it if there is little space below.
+ * Returns a function that stops following the field.
+ */
+function floatOverDialog(list: HTMLElement): (() => void) | undefined {
+  const field = list.parentElement;
+  if (field === null || !list.matches('dialog .picker-list')) return undefined;
+  const place = (): void => {
+    const { top, bottom, left, width } = field.getBoundingClientRect();
+    const below = innerHeight - bottom;
+    const isAbove = below < BELOW_PX_MIN && top > below;
+    Object.assign(list.style, {
+      left: `${left}px`,
+      width: `${width}px`,
+      top: isAbove ? 'auto' : `${bottom + GAP_PX}px`,
+      bottom: isAbove ? `${innerHeight - top + GAP_PX}px` : 'auto',
+      maxHeight: `${(isAbove ? top : below) - 2 * GAP_PX}px`,
+    });
+  };
+  place();
+  // A dialog is centred, so the field moves when the dialog grows.
+  const sizes = new ResizeObserver(place);
+  sizes.observe(list.closest('dialog') ?? field);
+  addEventListener('scroll', place, true);
+  addEventListener('resize', place);
+  return () => {
+    sizes.disconnect();
+    removeEventListener('scroll', place, true);
+    removeEventListener('resize', place);
+  };
 }
 
 /** A line of the list that cannot be chosen. */
@@ -128,8 +176,8 @@ export function ChoiceNote({ children }: { readonly children: ReactNode }): Reac
   );
 }
 
-/** The state of a `ChoiceBox` whose list opens while the reader writes in it. `box`: its properties. */
-export function usePicker() {
+/** The state of a `ChoiceBox` whose list opens while the reader writes in it. `box`: its properties. Without `opensOnFocus`, the list waits for a letter, a click or the arrow key. */
+export function usePicker({ opensOnFocus = true } = {}) {
   const [text, setText] = useState('');
   const [isOpen, setIsOpen] = useState(false);
   const close = (): void => setIsOpen(false);
@@ -141,7 +189,11 @@ export function usePicker() {
     setText('');
     close();
   };
-  const box = { value: text, onWrite, onFocus: () => setIsOpen(true), onBlur: close, onClose: close };
+  const open = (): void => setIsOpen(true);
+  const opening = opensOnFocus
+    ? { onFocus: open }
+    : { onClick: open, onKeyUp: ({ key }: KeyboardEvent) => (key === 'ArrowDown' ? open() : undefined) };
+  const box = { value: text, onWrite, ...opening, onBlur: close, onClose: close };
   return { text, isOpen, clear, box };
 }
 

@@ -89,11 +89,20 @@ function sortKey(name: string): string {
   return name.replace(/\d+/g, (digits) => digits.padStart(12, '0'));
 }
 
+/** Null or undefined: it could not be read. A string has decimal digits. */
+type Count = number | bigint | string | null | undefined;
+
 /** A count, or a dash for one that could not be read. */
-export function formatKnown(count: number | null | undefined): string {
+export function formatKnown(count: Count): string {
   return count === null || count === undefined ? '–' : formatCount(count);
 }
 
-export function countOf(count: number | null | undefined, one: string, many: string): string {
-  return `${formatKnown(count)} ${count === 1 ? one : many}`;
+/** A count with its noun: `1 miss`, `1,200 misses`. Every text that counts something is written with this. */
+export function countOf(count: Count, one: string, many: string): string {
+  return `${formatKnown(count)} ${wordFor(count, one, many)}`;
+}
+
+/** Only the word of `countOf`, for a text that shows the count in another way. */
+export function wordFor(count: Count, one: string, many: string): string {
+  return Number(count) === 1 ? one : many;
 }

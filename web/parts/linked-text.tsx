@@ -4,6 +4,8 @@ import { handleIn, textParts, type TextPart } from '#server/graph/posts/post-tex
 
 interface LinkedTextProps {
   readonly text: string;
+  /** False: `#` and `@` mean nothing in this text, so only URLs are links. */
+  readonly isPost?: boolean;
   /** Renders the text between the links, for example as a link to a page about it. */
   readonly between?: (text: string) => ReactNode;
 }
@@ -12,10 +14,12 @@ interface LinkedTextProps {
  * A text written by a user, with links: to URLs, people who are mentioned, and statuses with a hashtag. URLs open in a new tab,
  * which cannot access this one (`noopener`).
  */
-export function LinkedText({ text, between = (plain) => plain }: LinkedTextProps): ReactNode {
+export function LinkedText({ text, isPost = true, between = (plain) => plain }: LinkedTextProps): ReactNode {
   return textParts(text).map((part, index) => (
     // The position of a part in the text is its only identity.
-    <span key={index}>{part.kind === 'plain' ? between(part.text) : linkTo(part)}</span>
+    <span key={index}>
+      {part.kind === 'address' || (isPost && part.kind !== 'plain') ? linkTo(part) : between(part.text)}
+    </span>
   ));
 }
 

@@ -5,7 +5,7 @@ import { IconButton } from './icon-button.tsx';
 
 export interface ModalProps {
   readonly title: string;
-  /** Sets the focus to the first field instead of the close button. */
+  /** Sets the focus to the first field instead of the close button. A button counts as a field inside `data-first-field`. */
   readonly isWrittenIn?: boolean;
   readonly onClose: () => void;
   readonly children: ReactNode;
@@ -23,7 +23,8 @@ export function Modal(props: ModalProps): ReactNode {
   useLayoutEffect(() => {
     const { current } = dialog;
     current?.showModal();
-    if (isWrittenIn) current?.querySelector<HTMLElement>('input:not([hidden]), textarea')?.focus();
+    if (isWrittenIn)
+      current?.querySelector<HTMLElement>('input:not([hidden]), textarea, [data-first-field] button')?.focus();
     const close = (): void => current?.close();
     // Back leads to another page, to which the dialog does not belong.
     addEventListener('popstate', close);

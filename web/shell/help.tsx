@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import { hasKeys, isHelpOpen, setKeys } from '../parts/keyboard.ts';
 import { Modal } from '../parts/modal.tsx';
 import { useObservable } from '../parts/observable.ts';
+import { useBeginsWithData, useIsSocial } from '../social/use-declared.ts';
 
 interface Keys {
   readonly title: string;
@@ -49,24 +50,30 @@ const KEY_MAP: readonly Keys[] = [
   },
 ];
 
+/** The groups and shortcuts that only the built-in social network has. */
+const OF_SOCIAL = ['Bot', 'Like', 'Show new items', 'In the graph of friends'];
+
 export function Help(): ReactNode {
   const isOn = useObservable(hasKeys);
+  const lacking = new Set([...(useBeginsWithData() ? ['Home'] : []), ...(useIsSocial() === false ? OF_SOCIAL : [])]);
   return (
     <Modal title="Keyboard shortcuts" onClose={() => isHelpOpen.set(false)}>
-      {KEY_MAP.map(({ title, keys: rows }) => (
+      {KEY_MAP.filter(({ title }) => !lacking.has(title)).map(({ title, keys: rows }) => (
         <section key={title}>
           <h3>{title}</h3>
           <dl className="keys">
-            {rows.map(([keys, does]) => (
-              <div key={keys}>
-                <dt>
-                  {keys.split(' ').map((key) => (
-                    <kbd key={key}>{key}</kbd>
-                  ))}
-                </dt>
-                <dd>{does}</dd>
-              </div>
-            ))}
+            {rows
+              .filter(([, does]) => !lacking.has(does))
+              .map(([keys, does]) => (
+                <div key={keys}>
+                  <dt>
+                    {keys.split(' ').map((key) => (
+                      <kbd key={key}>{key}</kbd>
+                    ))}
+                  </dt>
+                  <dd>{does}</dd>
+                </div>
+              ))}
           </dl>
         </section>
       ))}

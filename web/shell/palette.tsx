@@ -13,7 +13,7 @@ import { useEntityTypes } from '../data/use-entity-types.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
 import { FoundPerson } from '../social/people/person-line.tsx';
 import { usePersonSearch } from '../social/people/person-picker.tsx';
-import { useIsSocial } from '../social/use-declared.ts';
+import { useBeginsWithData, useIsSocial } from '../social/use-declared.ts';
 import { ChoiceBox } from '../parts/choice-box.tsx';
 import { isHelpOpen, isPaletteOpen } from '../parts/keyboard.ts';
 import { Modal } from '../parts/modal.tsx';
@@ -101,11 +101,12 @@ function useCommands(types: readonly EntityType[]): readonly Command[] {
   const me = useActingPerson();
   const navigate = useNavigate();
   const isSocial = useIsSocial();
+  const beginsWithData = useBeginsWithData();
   const readings = useNodeReadings();
   const endpoints = useEndpoints();
   const talkTo = useChooseNode();
   return [
-    { title: 'Go to home', keys: 'g g', run: () => void navigate({ to: '/' }) },
+    ...(beginsWithData ? [] : [{ title: 'Go to home', keys: 'g g', run: () => void navigate({ to: '/' }) }]),
     { title: 'Go to the data', keys: 'g d', run: () => void navigate({ to: '/data' }) },
     { title: 'Go to the cluster', keys: 'g c', run: () => void navigate({ to: '/cluster' }) },
     { title: 'Go to the playground', keys: 'g p', run: () => void navigate({ to: '/playground' }) },

@@ -1,8 +1,8 @@
-import { Link } from '@tanstack/react-router';
+import { Link, useLocation } from '@tanstack/react-router';
 import { Activity, Bot, CircleHelp, Monitor, Moon, Network, SquareTerminal, Sun, Table2 } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { pageRoot } from '../connection/page-client.ts';
-import { useIsSocial } from '../social/use-declared.ts';
+import { useBeginsWithData, useIsSocial } from '../social/use-declared.ts';
 import { isHelpOpen } from '../parts/keyboard.ts';
 import { cycleTheme, useTheme, type Theme } from '../parts/theme.ts';
 
@@ -19,17 +19,21 @@ const PAGES = [
 /** The main navigation: a rail at the left, or a bar at the bottom of narrow screens. */
 export function Rail(): ReactNode {
   const isSocial = useIsSocial();
+  const beginsWithData = useBeginsWithData();
+  const isAtStart = useLocation({ select: ({ pathname, search }) => pathname === '/' && search.feed === undefined });
+  const pages = PAGES.filter(({ to }) => (to === '/' ? !beginsWithData : to !== '/bot' || isSocial !== false));
   const theme = useTheme();
   const ThemeIcon = THEME_ICONS[theme];
   return (
     <nav className="rail" aria-label="Places">
       <img src={`${pageRoot}/icon.svg`} width={28} height={28} alt="" className="rail-mark" />
-      {PAGES.filter(({ to }) => to !== '/bot' || isSocial !== false).map(({ to, name, keys, Icon }) => (
+      {pages.map(({ to, name, keys, Icon }) => (
         <Link
           key={to}
           to={to}
           className="rail-item"
           activeOptions={{ exact: to === '/', includeSearch: false }}
+          {...(to === '/data' && beginsWithData && isAtStart && { 'aria-current': 'page', 'data-status': 'active' })}
           title={`${name} (${keys})`}
         >
           <Icon size={18} aria-hidden />

@@ -1,4 +1,4 @@
-import { Link, useMatches, useNavigate } from '@tanstack/react-router';
+import { Link, useLocation, useMatches, useNavigate } from '@tanstack/react-router';
 import { ChevronsUpDown, Settings, UserRound } from 'lucide-react';
 import { useLayoutEffect, type ReactNode } from 'react';
 import { ClusterLight } from '../cluster/cluster-light.tsx';
@@ -8,7 +8,7 @@ import { Notifications, RightsChip } from '../chunks.tsx';
 import { Avatar } from '../social/people/person-line.tsx';
 import { PersonPicker } from '../social/people/person-picker.tsx';
 import { usePerson } from '../social/people/use-person.ts';
-import { useIsSocial } from '../social/use-declared.ts';
+import { useBeginsWithData, useIsSocial } from '../social/use-declared.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ConnectionChip } from './connection-chip.tsx';
 
@@ -31,7 +31,10 @@ const PAGE_NAMES: Record<string, string> = {
 
 /** `offersMonitor`: shows the button that opens the cluster beside the page. */
 export function TopBar(props: { readonly offersMonitor: boolean }): ReactNode {
-  const pageName = useMatches({ select: (matches) => PAGE_NAMES[matches.at(-1)?.routeId ?? '/'] ?? 'Page not found' });
+  const route = useMatches({ select: (matches) => matches.at(-1)?.routeId ?? '/' });
+  const hasFeed = useLocation({ select: ({ search }) => search.feed !== undefined });
+  const isData = useBeginsWithData() && route === '/' && !hasFeed;
+  const pageName = PAGE_NAMES[isData ? '/data' : route] ?? 'Page not found';
   const page = useMatches({ select: (matches) => matches.at(-1)?.id });
   const clusterId = useClusterId();
   // Before the effects of the page itself, which may know a better title.

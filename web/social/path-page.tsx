@@ -93,7 +93,7 @@ function FoundPath(props: { readonly from: string; readonly to: string; readonly
   if (result.fetching || result.stale || result.data === undefined) return <Skeleton rows={3} kind="line" />;
   return (
     <EmptyPanel>
-      <h2>Not connected within {maxLength} steps</h2>
+      <h2>Not connected within {countOf(maxLength, 'step', 'steps')}</h2>
       {isFar ? <p>They may not be connected at all.</p> : null}
       {isFar ? null : (
         <Link to="/path/$a/$b" params={{ a: from, b: to }} search={{ far: true }} replace>

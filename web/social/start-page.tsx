@@ -15,7 +15,7 @@ import {
   PersonFeedDocument,
   type StatusCardFragment,
 } from '../generated/graphql.ts';
-import { countOf, formatCount, formatKnown } from '../parts/format.ts';
+import { countOf, formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { showFailure } from '../parts/toasts.ts';
 import { Composer, EgoPreview } from '../chunks.tsx';
@@ -76,7 +76,7 @@ function Welcome(): ReactNode {
         <p>
           {cluster === null
             ? 'They agree on every post, like and friendship.'
-            : `${countOf(cluster.nodes.length, 'machine has', 'machines have')} agreed on ${formatCount(cluster.commitIndex)} changes so far.`}{' '}
+            : `${countOf(cluster.nodes.length, 'machine has', 'machines have')} agreed on ${countOf(cluster.commitIndex, 'change', 'changes')} so far.`}{' '}
           {cluster?.nodes.length === 1 ? 'With three, one may fail.' : 'Unplug one, and keep reading.'}
         </p>
         <p className="tools welcome-acts">

@@ -21,6 +21,11 @@ export function useHasOwnTypes(): boolean {
   return useDeclared()[0].data?.declared.entityTypes.some(isOwnType) ?? false;
 }
 
+/** Whether the console begins with the data of an app. It then has no Home of its own. */
+export function useBeginsWithData(): boolean {
+  return [useHasOwnTypes(), useIsSocial() === false].includes(true);
+}
+
 /** Whether friendships are asked for and accepted, as in clusters with accounts. Null until a node has answered. */
 export function useAsksForFriends(): boolean | null {
   return useHaveUsersList('asks');

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { formatCount, formatDuration, formatMs } from '../../parts/format.ts';
+import { countOf, formatCount, formatDuration, formatMs } from '../../parts/format.ts';
 import type { NodeReading } from '../telemetry/cluster-reading.ts';
 import type { LinkReading } from '../telemetry/link-reading.ts';
 import { linkKey } from '../telemetry/telemetry-store.ts';
@@ -43,7 +43,7 @@ export function NodeDetail({ reading, isChosen, links, loads }: NodeDetailProps)
         <Fact name="uptime">{formatDuration(node.uptimeSeconds * 1_000)}</Fact>
         <Fact name="URL">{node.publicUrl.replace(/^https?:\/\//, '')}</Fact>
       </dl>
-      <table className="node-links">
+      <table className="node-links" hidden={others.length === 0}>
         <thead>
           <tr>
             <th scope="col">Link</th>
@@ -82,7 +82,7 @@ export function NodeDetail({ reading, isChosen, links, loads }: NodeDetailProps)
 /** Under rules, only operators get the figures. */
 function cacheOf({ cache: { entries, hits, misses } }: NodeReading['node']): string {
   if (entries + hits + misses === 0) return '–';
-  return `${formatCount(entries)} values, ${formatCount(hits)} hits, ${formatCount(misses)} misses`;
+  return `${countOf(entries, 'value', 'values')}, ${countOf(hits, 'hit', 'hits')}, ${countOf(misses, 'miss', 'misses')}`;
 }
 
 function Fact(props: { readonly name: string; readonly children: ReactNode }): ReactNode {

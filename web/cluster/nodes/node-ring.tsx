@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, useRef, type CSSProperties, type ReactNode } from 'react';
-import { formatCount } from '../../parts/format.ts';
+import { countOf, formatCount } from '../../parts/format.ts';
 import { useWidth } from '../../parts/use-width.ts';
 import { nameOf, TRIP_MS, type Traffic, type Trip } from '../events.ts';
 import { useTelemetry } from '../telemetry/cluster-feed.ts';
@@ -46,7 +46,7 @@ export function NodeRing({ readings, selected, traffic, isOnClusterPage }: NodeR
           width={width}
           height={layout.height}
           role="group"
-          aria-label={`${readings.length} nodes, ${open} of ${links.size} directions between them open`}
+          aria-label={`${countOf(readings.length, 'node', 'nodes')}, ${open} of ${countOf(links.size, 'direction', 'directions')} between them open`}
         >
           <g aria-hidden>
             {layout.lanes.map((lane) => (

@@ -15,7 +15,7 @@ import '../../styles/data.css';
 /** Each count is a live query, of which a connection may have 100. */
 const COUNTED_MAX = 60;
 
-/** The types and the functions of the schema. It is also Home if an app has declared types. */
+/** The types and the functions of the schema. The console of an app begins with it. */
 export function AppPage(): ReactNode {
   const { types, isReady, error, readAgain } = useEntityTypes();
   const { jobType, mutations } = useApp();
@@ -67,13 +67,13 @@ function Mutations(props: { readonly mutations: readonly Mutation[]; readonly ty
   return (
     <section aria-label="Mutations">
       <h2>Mutations</h2>
-      <ul className="type-list">
+      <ul className="mutations">
         {props.mutations.map((mutation) => (
           <li key={mutation.name} className="listed">
             <button type="button" className="button" onClick={() => setOpen(mutation)}>
               {mutation.name}
             </button>
-            <span className="faint">{mutation.description}</span>
+            {mutation.description === null ? null : <span className="faint">{mutation.description}</span>}
           </li>
         ))}
       </ul>

@@ -35,9 +35,16 @@ export function AskWhy({ id, type, types }: OfType & { readonly id?: string }): 
         Explain rights
       </button>
       {isOpen && (
-        <Modal title={`Rights of ${person?.label ?? 'a visitor'}`} onClose={() => setIsOpen(false)}>
-          <div className="form-row">
-            <EntityPicker label="Person" among={[subject.type]} types={types} written={written} onWrite={setWritten} />
+        <Modal title={`Rights of ${person?.label ?? 'a visitor'}`} isWrittenIn onClose={() => setIsOpen(false)}>
+          <div className="form-row" data-first-field>
+            <EntityPicker
+              label="Person"
+              opensOnFocus={false}
+              among={[subject.type]}
+              types={types}
+              written={written}
+              onWrite={setWritten}
+            />
           </div>
           {id === undefined ? <OfNewEntity {...asked} /> : <OfEntity {...asked} id={id} />}
         </Modal>

@@ -79,7 +79,7 @@ function Choice(): ReactNode {
                 View as operator again
               </button>
             )}
-            <div className="rights-choice">
+            <div className="form-row">
               <EntityPicker
                 label="Person"
                 among={[name]}

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
 import { readAnswer } from '../../connection/answers.ts';
 import { useLast, useSteadyQuery } from '../../connection/steady-query.ts';
 import { EgoMapDocument } from '../../generated/later/graphql.ts';
-import { formatCount, countOf } from '../../parts/format.ts';
+import { countOf } from '../../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { useSize } from '../../parts/use-width.ts';
 import { useGeneration, type LiveList } from '../lists/live-list.tsx';
@@ -83,7 +83,7 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
       </div>
       {left > 0 ? (
         <Link to="/u/$id" params={{ id }} search={{ view: 'friends' }} className="ego-more">
-          +{formatCount(left)} more friends, as a list
+          +{countOf(left, 'more friend', 'more friends')}, as a list
         </Link>
       ) : null}
     </div>

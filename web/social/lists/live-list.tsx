@@ -1,4 +1,5 @@
 import { useCallback, useEffect, useRef, useState, type ReactNode } from 'react';
+import { wordFor } from '../../parts/format.ts';
 
 export interface LiveList {
   readonly newCount: number;
@@ -51,7 +52,7 @@ export function NewPill(props: { readonly list: LiveList; readonly one: string; 
     <div className="new-pill" aria-live="polite">
       {newCount === 0 ? null : (
         <button type="button" className="pill" data-show-new onClick={showNew}>
-          <span className="figure">{shown}</span> new {newCount === 1 ? props.one : props.many}
+          <span className="figure">{shown}</span> new {wordFor(newCount, props.one, props.many)}
         </button>
       )}
     </div>

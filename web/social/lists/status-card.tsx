@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Heart } from 'lucide-react';
 import type { StatusCardFragment } from '../../generated/graphql.ts';
-import { beginningOf, formatKnown, formatTime } from '../../parts/format.ts';
+import { beginningOf, countOf, formatKnown, formatTime } from '../../parts/format.ts';
 import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
 import { useObservable } from '../../parts/observable.ts';
@@ -96,7 +96,7 @@ function LikeButton(props: { readonly status: string; readonly count: number | n
       data-like
       aria-pressed={isLiked}
       aria-busy={edge.isPending}
-      aria-label={`Like, ${count} ${props.count === 1 ? 'like' : 'likes'}`}
+      aria-label={`Like, ${countOf(props.count, 'like', 'likes')}`}
       // Not `disabled`, here and in the other buttons: a button that becomes disabled when it is pressed loses the focus.
       aria-disabled={edge.isPending}
       onClick={() => edge.isPending || setLiked(props.status, !isLiked)}
