@@ -17,6 +17,8 @@ import { entityTypeName } from '#server/graph/schema-names.ts';
 import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
 import { terminalColumns } from './fitted-table.ts';
+import { mistakesInDocuments } from '#server/node/function-documents.ts';
+import { readCode } from '#server/node/functions-code.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
@@ -57,7 +59,10 @@ export async function checkCommand(
     return { text, usable: false };
   }
   const { declarations, typeDefs, functionFields } = read;
-  const warnings = read.warnings.map((warning) => withTriggers(warning, read));
+  const warnings = [
+    ...read.warnings.map((warning) => withTriggers(warning, read)),
+    ...(schema.functions ? mistakesInDocuments(readCode(schema.functions), read.typeDefs, schema.workingFolder) : []),
+  ];
   const { errors, findings } = await compareWithData(read, command);
   const usable = errors.length === 0;
   // The rules of jobs do not make an app one with rules.

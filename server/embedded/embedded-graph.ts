@@ -80,8 +80,12 @@ export class EmbeddedGraph implements Graph {
     );
   }
 
-  as(subject: string | null): Operations {
-    return this.#operationsOf(subject);
+  as(subject: string | null): ReturnType<Graph['as']> {
+    return {
+      ...this.#operationsOf(subject),
+      sendPicture: (file, options) => this.sendPicture(file, { ...options, subject }),
+      sendFile: (file, options) => this.sendFile(file, { ...options, subject }),
+    };
   }
 
   why(question: RightQuestion | ChangeQuestion): Promise<Explanation> {

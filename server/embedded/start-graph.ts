@@ -28,7 +28,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   checkOptions(options);
   const { log: takeLine, memory = false, port } = options;
   const text = /\{|^\s*extend\s/.test(options.schema ?? '') ? (options.schema ?? null) : null;
-  const input = inputOf(options, text);
+  const input = inputOf(memory ? withoutSignUpLimit(options) : options, text);
   const config = configOf(input, { memory, text });
   const read = readNodeSchema(config.schema, text);
   // Without a log, nobody would see the warnings.
@@ -78,6 +78,12 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   // The node failed just before its start was complete.
   await graph.stop();
   throw signal.reason;
+}
+
+/** All people of a test sign up from one address. */
+function withoutSignUpLimit({ env, ...options }: StartOptions): StartOptions {
+  const name = 'INSTAFACE_SIGN_UPS_PER_HOUR_MAX';
+  return { ...options, env: { ...env, [name]: env?.[name] || '0' } };
 }
 
 /** An error in the function of the program must not reach the part of the node that has logged something. */

@@ -376,3 +376,23 @@ test('the same code runs against a graph of this process and against a node', as
   expect(await use(graph, 'a')).toEqual([nodes(), nodes('a')]);
   expect(await use(client, 'b')).toEqual([nodes('a'), nodes('b', 'a')]);
 });
+
+test.each([
+  [undefined, 31],
+  ['2', 2],
+])('in memory, with %s as the limit, %i of 31 people sign up', async (limit, count) => {
+  const schema = 'type Person @entity(key: "handle") @subject { handle: String! }';
+  const env = { INSTAFACE_SIGN_UPS_PER_HOUR_MAX: limit };
+  await using graph = await startPatiently({ schema, memory: true, accounts: true, port: 0, env });
+  let signedUp = 0;
+  for (let nth = 0; nth < 31; nth++) {
+    const query = `mutation { signUp(input: { handle: "p${nth}" }, password: "a long enough phrase") { token } }`;
+    const request = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ query }),
+    };
+    if ((await (await fetch(`${graph.url}/graphql`, request)).text()).includes('"token"')) signedUp++;
+  }
+  expect(signedUp).toBe(count);
+});

@@ -110,12 +110,12 @@ export interface Graph extends Operations {
    * The graph as a client sees it whose token has this subject: with the role `write`, and under the access rules of the schema. Null: a
    * client whose token does not name a subject.
    */
-  as(subject: string | null): Operations;
+  as(subject: string | null): Operations & Pick<Graph, 'sendFile' | 'sendPicture'>;
   /** Whether the rules give a client a right, and why. Nothing is changed. Rejects with `GraphError`. */
   why(question: RightQuestion | ChangeQuestion): Promise<Explanation>;
   /** Keeps a picture of at most 25 MiB. Resolves to the path by which entities refer to it. Rejects with `GraphError`. */
   sendPicture(file: Blob | ArrayBuffer | ArrayBufferView, options?: PictureOptions): Promise<string>;
-  /** The same for any file that the schema allows. */
+  /** Keeps any file that the schema allows. Resolves to its path. Rejects with `GraphError`. */
   sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options?: FileOptions): Promise<string>;
   /**
    * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only if the

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { OperationTypeNode, type GraphQLError } from 'graphql';
 import * as is from '#consensus/collections/checks.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
@@ -55,12 +56,13 @@ interface Gateway {
   readonly access?: CallerCheck;
 }
 
-/** Executes the operations of an app's async functions, with the rights of an operator or of their caller. */
+/** Executes the operations of an app's async functions, with the rights of an operator, of their caller or of a person. */
 export function operationsAt({ access, engine }: Gateway, node: string): ExecuteOperation {
   const requestIds = new RequestIds(node);
-  return async ({ query, variables, idempotencyKey, isOfCaller, client: charged }, known, call) => {
+  return async ({ query, variables, idempotencyKey, isOfCaller, subject, client: charged }, known, call) => {
     const added = new Map<string, MutationAnswer>();
-    const client = isOfCaller ? call?.caller : operator;
+    const client = isOfCaller ? call?.caller : subject === undefined ? operator : clientWith(subject, engine);
+    if (client === null) return refused('BAD_INPUT', 'as() needs a schema with people: mark a type with @subject');
     if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
     const reads = CallReads.of(call?.caller.liveRun);
     const checkCaller = async () => {
@@ -110,6 +112,15 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
       'errors' in request || request.operation.type === OperationTypeNode.SUBSCRIPTION || errors.some(isUnknownInput);
     return { ...made, data, error: { message: error.message, code: String(code), details, ...(isBug && { isBug }) } };
   };
+}
+
+/** The client whose token has this subject. Null if the rules cannot tell who that is. */
+function clientWith(subject: string | null, engine: OperationEngine) {
+  const actor = engine.actorOf({ role: 'write', subject });
+  if (actor?.subject !== subject) return null;
+  // These idempotency keys are apart from those of the operator, and from those that the person sends.
+  const owner = `${operator.owner} as ${hash('sha256', JSON.stringify(subject), 'base64url').slice(0, 32)}`;
+  return { role: 'write', subject, actor, owner } as const;
 }
 
 /**

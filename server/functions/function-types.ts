@@ -133,6 +133,7 @@ ${this.#namedRights(person)}${trials}${operator}${reads}}
 export interface Graph extends Look {
 ${writes}}
 
+${operationTypes}
 ${clientTypes(this.#typedClient, this.#callerClient, this.#jobClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
@@ -392,6 +393,63 @@ function jobCalls(jobClient: string, result: string): string {
   cancel(job: (input: never, client: ${jobClient}) => Promise<void>, key: Reference): ${result};`;
 }
 
+/**
+ * `query` and `mutate` get their types from the text of a document, by the same declarations as the queries of a page
+ * (`server/node/query-types.ts`). gql.tada gives a field that does not exist the type `unknown`, which a template or
+ * `JSON.stringify` would accept. So such a document is itself an error.
+ */
+const operationTypes = `declare global {
+  /** instaface.queries.d.ts adds the types of a document. Without that file, each result is \`any\`. */
+  interface InstafaceDocument$<Text extends string> {
+    readonly text: Text;
+  }
+}
+
+type Typed$<Text extends string, Part, Otherwise> = string extends Text
+  ? Otherwise
+  : Part extends keyof InstafaceDocument$<Text>
+    ? InstafaceDocument$<Text>[Part]
+    : Otherwise;
+
+/** The names of the fields of a result that the schema does not have. */
+type UnknownFields$<Data, Name = never> = 0 extends 1 & Data
+  ? never
+  : unknown extends Data
+    ? Name
+    : Data extends readonly (infer Item)[]
+      ? UnknownFields$<Item, Name>
+      : Data extends object
+        ? { [Field in keyof Data]-?: UnknownFields$<Data[Field], Field> }[keyof Data]
+        : never;
+
+type Checked$<Data> = [UnknownFields$<Data>] extends [never] ? unknown : { 'the schema has no field': UnknownFields$<Data> };
+
+type Variables$<Variables> = {} extends Variables ? [variables?: Variables] : [variables: Variables];
+
+interface Answer$ {
+  <Data, Variables>(
+    document: object & { readonly __apiType?: ((variables: Variables) => Data) | undefined },
+    ...variables: Variables$<Variables>
+  ): Promise<Data>;
+  <Text extends string>(
+    document: Text & Checked$<Typed$<Text, 'data', any>>,
+    ...variables: Variables$<Typed$<Text, 'variables', Readonly<Record<string, unknown>>>>
+  ): Promise<Typed$<Text, 'data', any>>;
+}
+
+interface Operations$ {
+  /** Answers a query. Rejects with the first error. */
+  readonly query: Answer$;
+  /** Executes a mutation. It takes effect once, also if the function is repeated. Rejects with the first error. */
+  readonly mutate: Answer$;
+}
+
+interface Operator$ extends Operations$ {
+  /** The graph with the rights of the person who signs in with this name. Null: a visitor. */
+  as(subject: string | null): Operations$;
+}
+`;
+
 /** They need neither the types of Node nor those of a browser. For clients of 0.3.0: their tests implement `Client`, so it has no overloads. */
 function clientTypes(typedClient: string, callerClient: string, jobClient: string): string {
   return `/** The graph for async functions. A job has the rights of an operator. */
@@ -412,18 +470,18 @@ export interface ${typedClient} extends Client {
 }
 
 /** The graph for jobs, with what only they can do. */
-export interface ${jobClient} extends ${typedClient} {
+export interface ${jobClient} extends ${typedClient}, Operator$ {
 ${jobCalls(jobClient, 'Promise<void>')}
-  /** Opens a file or a picture, as \`fetch\` would. It takes the value that \`execute\` gives for its property. The body is a stream. */
+  /** Opens a file or a picture, as \`fetch\` would. It takes the value that a query gives for its property. The body is a stream. */
   readFile(url: string): Promise<typeof globalThis extends { Response: { prototype: infer Read } } ? Read : unknown>;
 }
 
 /** The graph for async fields and routes, with the rights of their caller. */
-export interface ${callerClient} extends ${typedClient} {
+export interface ${callerClient} extends ${typedClient}, Operations$ {
   /** The id of the caller's entity. */
   readonly me: string | null;
   /** The graph with the rights of an operator. */
-  readonly operator: ${typedClient};
+  readonly operator: ${typedClient} & Operator$;
   /** An AbortSignal, for \`fetch\`. It aborts when the time of the function is up. */
   readonly signal: typeof globalThis extends { AbortSignal: { prototype: infer Signal } } ? Signal : unknown;
 }

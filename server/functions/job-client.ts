@@ -3,6 +3,7 @@ import { hash } from 'node:crypto';
 import { print } from '@0no-co/graphql.web';
 import type { Properties } from '#server/graph/entity.ts';
 import { refusalDetails, type RefusalDetails } from '#server/graph/errors.ts';
+import { keyBytesMax } from '#server/graph/limits.ts';
 import { askedCancel, askedLater, type LaterArguments } from './asked-jobs.ts';
 import type { Exports } from './import-code.ts';
 import type { JobChange } from './messages.ts';
@@ -27,6 +28,8 @@ export interface SentByJob {
   readonly idempotencyKey: string | null;
   /** Default: it has the rights of an operator. */
   readonly isOfCaller?: boolean;
+  /** It has the rights of a client whose token has this subject. Null: those of a visitor. */
+  readonly subject?: string | null;
 }
 
 export type SendOperation = (
@@ -94,10 +97,30 @@ function keysWith(key: string): (identity: readonly unknown[]) => string {
   };
 }
 
-/** Makes `client.execute`. `key`: the same in each attempt. So is the idempotency key of each mutation. */
-export function executeWith(key: string, send: SendOperation) {
+/** Makes a client with the rights of an operator. `key`: the same in each attempt. So is the idempotency key of each mutation. */
+export function operatorClient(key: string, send: SendOperation) {
+  // All people share the counts, so that a second call of `as` for one of them does not repeat a key.
   const keyOf = keysWith(key);
-  return async (document: unknown, variables: object = {}): Promise<unknown> => {
+  const as = (subject: unknown) => {
+    // Without this check, an undefined name would leave the rights of an operator.
+    if (subject !== null && (typeof subject !== 'string' || subject === '' || Buffer.byteLength(subject) > keyBytesMax))
+      throw new TypeError('as() takes the name with which a person signs in, or null for a visitor');
+    return operationsWith(
+      (identity) => keyOf([...identity, subject]),
+      (operation) => send({ ...operation, subject }),
+    );
+  };
+  return { key, ...operationsWith(keyOf, send), as };
+}
+
+/** Makes the operations that have the rights of the caller. */
+export function callerOperations(key: string, send: SendOperation) {
+  return operationsWith(keysWith(`${key}-caller`), (operation) => send({ ...operation, isOfCaller: true }));
+}
+
+/** The three members differ only in their types. */
+function operationsWith(keyOf: ReturnType<typeof keysWith>, send: SendOperation) {
+  const execute = async (document: unknown, variables: object = {}): Promise<unknown> => {
     const query = isSyntaxTree(document) ? print(document) : String(document);
     const idempotencyKey = keyOf([query, variables]);
     const json = JSON.parse(JSON.stringify(variables)) as Properties;
@@ -105,6 +128,7 @@ export function executeWith(key: string, send: SendOperation) {
     if (error === null) return data;
     throw new OperationFailed(error, data);
   };
+  return { query: execute, mutate: execute, execute };
 }
 
 /** Makes the members of `client` that only jobs have. `app`: the exports of the file. */

@@ -12,7 +12,7 @@ import { markAsExpendable } from '#server/observability/expendable-process.ts';
 import { BusyTime } from './busy-time.ts';
 import { resultAsJson } from './given-values.ts';
 import { importCode } from './import-code.ts';
-import { executeWith, jobMembers, refusalIn } from './job-client.ts';
+import { callerOperations, jobMembers, operatorClient, refusalIn } from './job-client.ts';
 import type { JobCalls, JobError, SendOperation, SentByJob } from './job-client.ts';
 import type { FunctionsCode } from './messages.ts';
 import { sentResponse } from './route-response.ts';
@@ -129,10 +129,9 @@ async function resultOf(
   apply: (input: unknown, client: object) => unknown,
   { send, calls, signal }: { readonly send: SendOperation; readonly calls: JobCalls; readonly signal: AbortSignal },
 ): Promise<JobEnd['result']> {
-  const operator = { key, execute: executeWith(key, send) };
+  const operator = operatorClient(key, send);
   if (caller === undefined) return void (await apply(input, { ...operator, ...jobMembers(key, await app, calls) }));
-  const execute = executeWith(`${key}-caller`, (operation) => send({ ...operation, isOfCaller: true }));
-  const client = { key, execute, operator, me: caller.me, signal };
+  const client = { key, ...callerOperations(key, send), operator, me: caller.me, signal };
   if (request === undefined) return resultAsJson(await apply(input, client), resultBytesMax);
   return sentResponse(await apply(requestOf(request, signal), client));
 }

@@ -10,6 +10,9 @@ const scalarTypes: Readonly<Record<string, string>> = {
   JSONObject: 'Record<string, unknown>',
 };
 
+/** In the result of a function's query, `unknown` marks a field that does not exist. */
+const scalarTypesOfFunctions = { ...scalarTypes, JSON: 'any', JSONObject: 'Record<string, any>' };
+
 /** The parts of an introspection that gql.tada does not read. */
 const unusedKeys: ReadonlySet<string> = new Set(['args', 'isDeprecated', 'deprecationReason']);
 
@@ -17,14 +20,31 @@ export function queryTypes(typeDefs: DocumentNode): string {
   const schema = buildASTSchema(typeDefs, { assumeValid: true });
   const { __schema } = introspectionFromSchema(schema, { descriptions: false });
   const scalars = Object.values(schema.getTypeMap()).filter(isScalarType);
+  const typesOfScalars = (types: typeof scalarTypes): string =>
+    `{ ${scalars.map(({ name }) => `${name}: ${types[name] ?? 'string'}`).join('; ')} }`;
   return `// Written by Instaface from the schema. Do not change it.
 /* eslint-disable */
-import 'gql.tada';
+import type { initGraphQLTada, ResultOf, VariablesOf } from 'gql.tada';
 
 declare module 'gql.tada' {
   interface setupSchema {
     introspection: { __schema: InstafaceSchema };
-    scalars: { ${scalars.map(({ name }) => `${name}: ${scalarTypes[name] ?? 'string'}`).join('; ')} };
+    scalars: ${typesOfScalars(scalarTypes)};
+  }
+}
+
+// These give \`client.query\` and \`client.mutate\` of the functions their types.
+declare const graphql: initGraphQLTada<{
+  introspection: { __schema: InstafaceSchema };
+  scalars: ${typesOfScalars(scalarTypesOfFunctions)};
+}>;
+// @ts-ignore: only the last overload takes every text, and that is the one that counts.
+type DocumentOf<Text extends string> = ReturnType<typeof graphql<Text, []>>;
+
+declare global {
+  interface InstafaceDocument$<Text extends string> {
+    readonly data: ResultOf<DocumentOf<Text>>;
+    readonly variables: VariablesOf<DocumentOf<Text>>;
   }
 }
 

@@ -1,6 +1,7 @@
 // Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
 import { expect, test } from 'vitest';
 import { newMachine, stepMsMax } from './machine.ts';
+import { root } from './examples.ts';
 import { checkApp, newMarket } from './market.ts';
 import { describePage, pageAt } from './page.ts';
 import { compile } from './steps.ts';
@@ -29,5 +30,17 @@ describePage('docs/testing.md', (page) => {
     machine.write('market.test.mts', shared.join('\n'));
     await checkApp(machine);
     expect(await machine.run('instaface test --test-reporter tap')).toContain('\n# pass 5\n# fail 0\n');
+
+    // The digest selects the title, and sorts by the price.
+    const schema = machine.read('instaface.graphql');
+    machine.write(
+      'instaface.graphql',
+      schema.replace('title: String!', 'name: String!').replace('cents: Int! @index', 'price: Int! @index'),
+    );
+    const errors = await machine.run(
+      `instaface types && ! node ${root}/node_modules/typescript/bin/tsc --typeRoots ${root}/node_modules/@types`,
+    );
+    expect(errors).toContain(`'the schema has no field': "title"`);
+    expect(await machine.run('instaface check')).toMatch(/functions\.mts:\d+: this operation will fail: Field "cents"/);
   });
 });

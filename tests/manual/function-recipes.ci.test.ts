@@ -3,11 +3,13 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { typesCommand } from '#server/command-line/check-command.ts';
+import { writeTypes } from '#server/command-line/check-command.ts';
+import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { change, codeOf, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
 import { batch, startApp } from './embedded-app.ts';
 import { root } from './examples.ts';
 import { Page } from './page.ts';
+import { addQueryLibrary } from './query-types.ts';
 
 const page = new Page('docs/recipes.md');
 
@@ -16,8 +18,20 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
   const [types, ...documents] = page.takeAll(chapter, 'graphql');
   const functions = page.take('import type { Functions') + base.functions + page.takeAll(chapter, 'ts').join('');
   const { folder, graph, operator, person } = await startApp(base.types + types, functions);
-  await typesCommand({ schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' });
-  const compilerOptions = { strict: true, noEmit: true, allowImportingTsExtensions: true, lib: ['es2022'], types: [] };
+  addQueryLibrary(folder);
+  const own = ownSchemaOf({
+    flags: { schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' },
+    env: {},
+  });
+  await writeTypes({ ...own, workingFolder: folder }, { queries: true });
+  const compilerOptions = {
+    strict: true,
+    skipLibCheck: true,
+    noEmit: true,
+    allowImportingTsExtensions: true,
+    lib: ['es2022'],
+    types: [],
+  };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
   expect(spawnSync(join(root, 'node_modules/.bin/tsc'), ['-p', folder], { encoding: 'utf8' })).toMatchObject({
     stdout: '',

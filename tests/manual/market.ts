@@ -5,6 +5,7 @@ import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { root } from './examples.ts';
 import { type Machine, newMachine } from './machine.ts';
 import { pageAt } from './page.ts';
+import { addQueryLibrary } from './query-types.ts';
 
 /** Takes the blocks of a page that are in this language, and that pass the test. */
 export function blocksOf(path: string, language: string, isWanted: (text: string) => boolean = () => true): string {
@@ -20,7 +21,8 @@ export const isSchema = (text: string): boolean => !/^(query|mutation) /.test(te
 /** Fails if the types of the app do not compile with the settings of `init`, or if `check` warns of its schema. */
 export async function checkApp(machine: Machine): Promise<void> {
   const packages = join(root, 'node_modules');
-  await machine.run(`cp ${root}/docs/starter-app/tsconfig.json . && instaface types`);
+  addQueryLibrary(machine.folder);
+  await machine.run(`cp ${root}/docs/starter-app/tsconfig.json . && instaface types --queries`);
   await machine.run(`node ${packages}/typescript/bin/tsc --typeRoots ${packages}/@types`);
   expect(JSON.parse(await machine.run('instaface check --json')).warnings).toEqual([]);
 }

@@ -22,6 +22,7 @@ import { keySteps } from './steps/keys.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { liveFunctionSteps } from './steps/live-functions.ts';
 import { lostFileSteps } from './steps/lost-files.ts';
+import { personJobSteps } from './steps/jobs-as-people.ts';
 import { keyedJobSteps } from './steps/keyed-jobs.ts';
 import { myDataSteps } from './steps/my-data.ts';
 import { namesakeSteps } from './steps/namesakes.ts';
@@ -79,6 +80,7 @@ const closingSteps = {
   ...carelessSteps,
   ...keyedJobSteps,
   ...busyEntitySteps,
+  ...personJobSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(
@@ -203,6 +205,7 @@ function drawStep(draws: Draws, { position }: Place): string | undefined {
     ...carelessSteps,
     ...keyedJobSteps,
     ...busyEntitySteps,
+    ...personJobSteps,
     ...liveFunctionSteps,
     ...undeclaredPropertySteps,
     ...keySteps,

@@ -53,5 +53,5 @@ function sizeIn(query: URLSearchParams, key: string): CopySize | null {
 }
 
 function unsigned(): never {
-  throw new GraphError('NOT_FOUND', 'a private file needs a fresh signed URL: read its property with client.execute');
+  throw new GraphError('NOT_FOUND', 'a private file needs a fresh signed URL: read its property with client.query');
 }

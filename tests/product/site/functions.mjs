@@ -189,6 +189,27 @@ export async function noteHash({ query, name }, client) {
   appendFileSync(new URL(`${name}.hashes`, import.meta.url), `${line}\n`);
 }
 
+/** Sends each request as its person, and notes the data or the code. Its first attempt fails after that. */
+export async function actAsPeople({ name }, client) {
+  const answers = [];
+  for (const { handle, query, variables } of JSON.parse(
+    readFileSync(new URL(`${name}.requests`, import.meta.url), 'utf8'),
+  ))
+    answers.push(
+      await client
+        .as(handle)
+        .query(query, variables)
+        .then(
+          (data) => ({ data }),
+          ({ code, data }) => ({ code, data }),
+        ),
+    );
+  const file = new URL(`${name}.answers`, import.meta.url);
+  const isFirst = !existsSync(file);
+  appendFileSync(file, `${JSON.stringify(answers)}\n`);
+  if (isFirst) throw new Error('the first attempt fails');
+}
+
 export async function sendAccountLink({ purpose, email, code }) {
   appendFileSync(new URL(`${purpose}-${email}.log`, import.meta.url), `${code}\n`);
 }

@@ -40,7 +40,7 @@ async function send(run: Run, query: string, variables = {}): Promise<readonly u
   return codesOf(await run.ask(run.operator(), { query, variables }, { isVerbatim: true }));
 }
 
-async function jobsIn(run: Run) {
+export async function jobsIn(run: Run) {
   const query = `{ it: ${uncapitalized(builtInType(run.app, 'Job'))}s { nodes { schedule input at } } }`;
   const result = await run.ask(run.operator(), { query }, { isVerbatim: true });
   return (itOf(result) as { nodes: { schedule: string | null; input: unknown; at: string }[] }).nodes;
