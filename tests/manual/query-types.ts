@@ -14,6 +14,6 @@ export function addQueryLibrary(folder: string): void {
     installedIn = testFolder();
     installPackage(installedIn, `gql.tada@${devDependencies['gql.tada']}`);
   }
-  for (const name of ['node_modules/gql.tada', 'node_modules/@0no-co/graphql.web'])
-    cpSync(join(installedIn, name), join(folder, name), { recursive: true });
+  for (const name of ['gql.tada', '@0no-co/graphql.web', 'graphql'])
+    cpSync(join(installedIn, 'node_modules', name), join(folder, 'node_modules', name), { recursive: true });
 }
