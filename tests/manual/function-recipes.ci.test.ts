@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { writeTypes } from '#server/command-line/check-command.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { change, codeOf, countOnlyProcessorTime } from '#tests/functions/app-with-functions.ts';
@@ -18,6 +18,12 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
   const [types, ...documents] = page.takeAll(chapter, 'graphql');
   const functions = page.take('import type { Functions') + base.functions + page.takeAll(chapter, 'ts').join('');
   const { folder, graph, operator, person } = await startApp(base.types + types, functions);
+  // Afterwards, since all CPU time of this process counts against the limit of a function.
+  onTestFinished(() => checkTypes(folder), 300_000);
+  return { graph, operator, documents, ada: await person('ada'), bob: await person('bob'), cleo: await person('cleo') };
+}
+
+async function checkTypes(folder: string): Promise<void> {
   addQueryLibrary(folder);
   const own = ownSchemaOf({
     flags: { schema: join(folder, 'instaface.graphql'), accounts: '1', social: '0' },
@@ -37,7 +43,6 @@ async function startRecipe(chapter: string, base = { types: page.take('type Pers
     stdout: '',
     status: 0,
   });
-  return { graph, operator, documents, ada: await person('ada'), bob: await person('bob'), cleo: await person('cleo') };
 }
 
 /** Takes answers until one is as expected. */
