@@ -83,7 +83,7 @@ test('a running cluster keeps its accounts when the schema drops them', { timeou
   const file = join(app, 'instaface.graphql');
   const codeForVisitor = async () =>
     (await ask(urls[0] ?? '', 'mutation { createTool(input: { name: "saw" }) { tool { id } } }')).errors?.[0]
-      ?.extensions?.code;
+      ?.extensions?.['code'];
   expect(await codeForVisitor()).toBe('FORBIDDEN');
 
   writeFileSync(file, schema(''));
