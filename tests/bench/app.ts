@@ -1,25 +1,27 @@
 // Whole apps: an issue tracker, a chat, and friends with events. A different person sends each request, and one in
 // twenty is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The
 // client has the other core. Each row also says what the main thread of each server allocates for a request.
-// Both are measured warm, in alternating rounds. A row has the median, and its note the range.
-// Nothing is measured unless both give the same answers. BENCH_ONLY: `tracker`, `chat` or `friends` runs only that app.
+// Mercurius runs on MariaDB, and also on PostgreSQL if that is installed. A row has the lower of the two ratios.
+// All are measured warm, in alternating rounds. A row has the median, and its note the range.
+// Nothing is measured unless all give the same answers. BENCH_ONLY: `tracker`, `chat` or `friends` runs only that app.
 // `quarter` runs only the last row: the mix of the tracker, after a restart with a cache of a quarter of its graph.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
-import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { startCluster, TestCluster, type Answer } from '#tests/support/cluster/cluster-process.ts';
 import { withPreload } from '#tests/support/cluster/preload.ts';
 import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
-import { pin, pinningMissing } from '#tests/support/load/cores.ts';
+import { pin, pinFamily, pinningMissing } from '#tests/support/load/cores.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { measureLoad } from '#tests/support/load/measured-load.ts';
-import { cpuSeconds } from '#tests/support/load/process-usage.ts';
+import { cpuSeconds, familyCpuSeconds } from '#tests/support/load/process-usage.ts';
+import { privatePostgresServer } from '#tests/support/services/postgres-server.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { chat } from './chat/chat.ts';
 import { friends } from './friends/friends.ts';
+import { openDatabase } from './mercurius/database.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
 import { allocatedBytesOf } from './support/allocation.ts';
 import { headersOf } from './support/app-graph.ts';
@@ -50,10 +52,18 @@ interface Server<Ids> {
   readonly pids: readonly [server: number, database: number];
   readonly ids: Ids;
   readonly posts: KeepAlivePost;
-  /** Both have the same seed. */
+  /** All have the same seed. */
   readonly random: Random;
   /** Resolves when the database has every write. */
   readonly rest: () => Promise<unknown>;
+}
+
+interface Servers<Ids> {
+  readonly node: Server<Ids>;
+  readonly mercurius: Server<Ids>;
+  readonly postgres?: Server<Ids>;
+  /** How many statements MariaDB has got so far. */
+  readonly countStatements: () => Promise<number>;
 }
 
 export async function run(): Promise<readonly BenchRow[]> {
@@ -83,15 +93,16 @@ async function runApp<Ids>(app: ComparedApp<Ids>, cache: Cache): Promise<readonl
       startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env }),
     );
     cleanUps.push(() => cluster.stop());
-    const tablesUrl = database.freshUrl();
-    const mercurius = await withPreload(allocationServer, () => startMercurius(tablesUrl, app.name));
-    cleanUps.push(() => mercurius.stop());
-    const tables = await createConnection(tablesUrl);
     const posts = new KeepAlivePost();
-    cleanUps.push(
-      () => tables.end(),
-      () => posts.close(),
-    );
+    cleanUps.push(() => posts.close());
+    const startPeer = async (url: string, pid: number): Promise<Server<Ids>> => {
+      const peer = await withPreload(allocationServer, () => startMercurius(url, app.name));
+      cleanUps.push(() => peer.stop());
+      const tables = await openDatabase(url);
+      const ids = await app.writeToTables(tables).finally(() => tables.end());
+      const [random, rest] = [seededRandom(2), () => Promise.resolve()];
+      return { app, name: 'mercurius', url: peer.url, pids: [peer.pid, pid], ids, posts, random, rest };
+    };
     const ids = await app.writeToNode(cluster.urls[0] ?? '');
     await untilMaterialized(await cluster.leader());
     const graphBytes = await metricOf(cluster.urls[0] ?? '', 'instaface_cache_bytes');
@@ -108,23 +119,25 @@ async function runApp<Ids>(app: ComparedApp<Ids>, cache: Cache): Promise<readonl
       random: seededRandom(2),
       rest: () => untilMaterialized(node),
     };
-    const theirs: Server<Ids> = {
-      app,
-      name: 'mercurius',
-      url: mercurius.url,
-      pids: [mercurius.pid, databasePid],
-      ids: await app.writeToTables(tables),
-      posts,
-      random: seededRandom(2),
-      rest: () => Promise.resolve(),
+    const tablesUrl = database.freshUrl();
+    const postgres = await privatePostgresServer();
+    cleanUps.push(() => postgres?.stop());
+    const tables = await openDatabase(tablesUrl);
+    cleanUps.push(() => tables.end());
+    const servers: Servers<Ids> = {
+      node: ours,
+      mercurius: await startPeer(tablesUrl, databasePid),
+      ...(postgres && { postgres: await startPeer(postgres.url, postgres.pid) }),
+      countStatements: async () =>
+        Number((await tables.rowsOf<{ Value: string }>("show global status like 'Questions'", []))[0]?.Value),
     };
     await untilPreloaded(node.url);
-    await checkSame(ours, theirs);
-    for (const pid of [...ours.pids, mercurius.pid]) pin(pid, cores.servers);
+    await checkSame(servers);
+    for (const { pids } of [ours, ...peersOf(servers)]) for (const pid of pids) pinFamily(pid, cores.servers);
     const before = pin(process.pid, cores.client);
     cleanUps.push(() => pin(process.pid, before));
-    if (cache === 'whole') return await compare(ours, theirs, tables);
-    const { rounds } = await measureRounds({ ours, theirs, tables }, [[app.anyPage]]);
+    if (cache === 'whole') return await compare(servers);
+    const { rounds } = await measureRounds(servers, [[app.anyPage]]);
     return [rowOfSmallCache(app.name, { cacheBytes, graphBytes, rounds: rounds.get(app.anyPage) ?? [] })];
   } finally {
     for (const cleanUp of cleanUps.toReversed()) await cleanUp();
@@ -168,41 +181,44 @@ function withWrites<Ids>({ anyWrite }: ComparedApp<Ids>, read: DrawRequest<Ids>,
   return (random, ids) => (random() < share ? anyWrite : read)(random, ids);
 }
 
-/** With more writes than usual, so that the pages show their effects. */
-async function checkSame<Ids>(ours: Server<Ids>, theirs: Server<Ids>): Promise<void> {
-  const draw = withWrites(ours.app, ours.app.anyPage, 0.25);
-  for (let nth = 0; nth < comparedRequests; nth++) deepStrictEqual(await send(ours, draw), await send(theirs, draw));
+function peersOf<Ids>({ mercurius, postgres }: Servers<Ids>): readonly Server<Ids>[] {
+  return postgres === undefined ? [mercurius] : [mercurius, postgres];
 }
 
-async function compare<Ids>(ours: Server<Ids>, theirs: Server<Ids>, tables: Connection): Promise<readonly BenchRow[]> {
-  const { app } = ours;
+/** With more writes than usual, so that the pages show their effects. */
+async function checkSame<Ids>(servers: Servers<Ids>): Promise<void> {
+  const { app } = servers.node;
+  const draw = withWrites(app, app.anyPage, 0.25);
+  for (let nth = 0; nth < comparedRequests; nth++) {
+    const expected = await send(servers.node, draw);
+    for (const peer of peersOf(servers)) deepStrictEqual(await send(peer, draw), expected);
+  }
+}
+
+async function compare<Ids>(servers: Servers<Ids>): Promise<readonly BenchRow[]> {
+  const { app } = servers.node;
   const draws = app.kinds.map(({ draw }) => draw);
   const writesAt = draws.indexOf(app.anyPage) + 1;
-  return rowsOfApp(
-    app,
-    await measureRounds({ ours, theirs, tables }, [draws.slice(0, writesAt), draws.slice(writesAt)]),
-  );
+  return rowsOfApp(app, await measureRounds(servers, [draws.slice(0, writesAt), draws.slice(writesAt)]));
 }
 
 /** `groups`: the kinds of requests. A group begins when the one before has had all its rounds. */
-async function measureRounds<Ids>(
-  { ours, tables, theirs }: Record<'ours' | 'theirs', Server<Ids>> & { readonly tables: Connection },
-  groups: readonly (readonly DrawRequest<Ids>[])[],
-) {
-  const costsOf = async (draw: DrawRequest<Ids>, ms: number, isOursFirst = true): Promise<Round> => {
-    const mercurius = isOursFirst ? null : await costOf(theirs, draw, ms, tables);
-    return {
-      node: await costOf(ours, draw, ms, tables),
-      mercurius: mercurius ?? (await costOf(theirs, draw, ms, tables)),
-    };
+async function measureRounds<Ids>(servers: Servers<Ids>, groups: readonly (readonly DrawRequest<Ids>[])[]) {
+  // The node is measured between its peers, so that a drift of the machine's speed favours neither.
+  const costsOf = async (draw: DrawRequest<Ids>, ms: number, isMariaDbFirst = false): Promise<Round> => {
+    const of = (server: Server<Ids>) => costOf(server, draw, ms, servers.countStatements);
+    const ofPostgres = async () => servers.postgres && { postgres: await of(servers.postgres) };
+    return isMariaDbFirst
+      ? { mercurius: await of(servers.mercurius), node: await of(servers.node), ...(await ofPostgres()) }
+      : { ...(await ofPostgres()), node: await of(servers.node), mercurius: await of(servers.mercurius) };
   };
-  // This also warms both up.
-  const cold = await costsOf(ours.app.anyPage, minutesOf(1) * 60_000);
+  // This also warms them up.
+  const cold = await costsOf(servers.node.app.anyPage, minutesOf(1) * 60_000);
   const rounds = new Map(groups.flat().map((draw): [DrawRequest<Ids>, Round[]] => [draw, []]));
   // Each round has every kind, so a slow minute of the machine spoils one round of many rows, and not all of one row.
   for (const draws of groups)
     for (let round = 0; round < roundsOf(5); round++)
-      for (const draw of draws) rounds.get(draw)?.push(await costsOf(draw, secondsOf(1.5) * 1_000, round % 2 === 0));
+      for (const draw of draws) rounds.get(draw)?.push(await costsOf(draw, secondsOf(1.5) * 1_000, round % 2 === 1));
   return { cold, rounds };
 }
 
@@ -217,14 +233,19 @@ async function load<Ids>(server: Server<Ids>, read: DrawRequest<Ids>, measureMs:
 }
 
 /** For one request. */
-async function costOf<Ids>(server: Server<Ids>, draw: DrawRequest<Ids>, ms: number, tables: Connection): Promise<Cost> {
+async function costOf<Ids>(
+  server: Server<Ids>,
+  draw: DrawRequest<Ids>,
+  ms: number,
+  countStatements: Servers<Ids>['countStatements'],
+): Promise<Cost> {
   const totals = async () => {
-    const [[status]] = await tables.query<RowDataPacket[]>("show global status like 'Questions'");
     const fetches = server.name === 'node' ? await metricOf(server.url, 'instaface_database_fetches_total') : 0;
     return {
-      micros: server.pids.reduce((sum, pid) => sum + 1e6 * cpuSeconds(pid), 0),
+      // PostgreSQL has a process for each connection.
+      micros: 1e6 * (cpuSeconds(server.pids[0]) + familyCpuSeconds(server.pids[1])),
       kiB: (await allocatedBytesOf(server.pids[0])) / 1_024,
-      statements: Number(status?.['Value']),
+      statements: await countStatements(),
       fetches,
     };
   };

@@ -1,4 +1,4 @@
-import type { Connection } from 'mysql2/promise';
+import type { PeerDatabase } from '../mercurius/database.ts';
 import { entity, writeAll, writeLinked, type Linked } from '../support/app-graph.ts';
 import { fillTables } from '../support/compared-app.ts';
 import { at } from '../support/draws.ts';
@@ -84,19 +84,29 @@ export async function writeToNode(url: string): Promise<Ids> {
 }
 
 /** Writes into the tables of `../mercurius/chat.ts`. There, positions are the ids, but messages count from 1. */
-export async function writeToTables(database: Connection): Promise<Ids> {
-  await fillTables(database, {
-    workspace: workspaces.map(({ nth, slug }) => [nth, slug]),
-    person: people.map(({ nth, login, name }) => [nth, login, name]),
-    employment: people.map(({ nth, workspace }) => [nth, workspace]),
-    channel: channels.map(({ nth, name, isPublic, workspace }) => [nth, name, isPublic, workspace, null, 0]),
-    membership: memberships.map(({ person, channel, readCount }) => [person, channel, readCount]),
-    message: [
-      ...threads.map(({ nth, channel, author, text }) => [nth + 1, channel, null, author, text]),
-      ...replies.map(({ nth, channel, author, text }) => [null, channel, nth + 1, author, text]),
-    ],
-    reaction: reactions.map(({ thread, emoji, person }) => [thread + 1, emoji, person]),
-  });
+export async function writeToTables(database: PeerDatabase): Promise<Ids> {
+  await fillTables(
+    database,
+    {
+      workspace: workspaces.map(({ nth, slug }) => [nth, slug]),
+      person: people.map(({ nth, login, name }) => [nth, login, name]),
+      employment: people.map(({ nth, workspace }) => [nth, workspace]),
+      channel: channels.map(({ nth, name, isPublic, workspace }) => [nth, name, isPublic, workspace, null, 0]),
+      membership: memberships.map(({ person, channel, readCount }) => [person, channel, readCount]),
+      message: [
+        ...threads.map(({ nth, channel, author, text }) => [nth + 1, channel, null, author, text]),
+        ...replies.map(({ nth, channel, author, text }, own) => [
+          threads.length + own + 1,
+          channel,
+          nth + 1,
+          author,
+          text,
+        ]),
+      ],
+      reaction: reactions.map(({ thread, emoji, person }) => [thread + 1, emoji, person]),
+    },
+    ['message'],
+  );
   return {
     people: people.map(({ nth }) => String(nth)),
     channels: channels.map(({ nth }) => String(nth)),

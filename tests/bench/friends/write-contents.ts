@@ -1,4 +1,4 @@
-import type { Connection } from 'mysql2/promise';
+import type { PeerDatabase } from '../mercurius/database.ts';
 import { association, entity, writeAll, writeLinked } from '../support/app-graph.ts';
 import { fillTables } from '../support/compared-app.ts';
 import { at } from '../support/draws.ts';
@@ -34,7 +34,7 @@ export async function writeToNode(url: string): Promise<Ids> {
 }
 
 /** Writes into the tables of `../mercurius/friends.ts`. There, positions are the ids and the times. */
-export async function writeToTables(database: Connection): Promise<Ids> {
+export async function writeToTables(database: PeerDatabase): Promise<Ids> {
   await fillTables(database, {
     person: people.map(({ nth, login, name }) => [nth, login, name]),
     friendship: friendships.flatMap(({ one, other }, nth) => [

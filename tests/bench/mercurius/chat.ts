@@ -1,7 +1,8 @@
 // The app of `../chat/chat.graphql`, written by hand for mercurius: prepared statements, an index for each list, and
 // the rules and the trigger in SQL. No statement is sent for a single row of a page. It caches no data.
 import type { IResolvers } from 'mercurius';
-import { change, contextOf, rowsOf, serve } from './serve.ts';
+import { marksFor } from './database.ts';
+import { change, contextOf, rowsOf, serve, triggerAfterInsert } from './serve.ts';
 
 const schema = `
   type Query { channel(id: ID!): Channel workspace(slug: String!): Workspace }
@@ -30,10 +31,14 @@ const tables = [
     last_message int, message_count int not null)`,
   'create table membership (person int, channel int, read_count int not null, primary key (person, channel))',
   `create table message (id int auto_increment primary key, channel int not null, parent int, author int not null,
-    text text not null, key history (channel, parent, id), key replies (parent))`,
+    text text not null)`,
+  'create index history on message (channel, parent, id)',
+  'create index replies on message (parent)',
   'create table reaction (message int, emoji varchar(32), person int, primary key (message, emoji, person))',
-  `create trigger move_channel after insert on message for each row
-    update channel set last_message = new.id, message_count = message_count + 1 where id = new.channel and new.parent is null`,
+  ...triggerAfterInsert(
+    'message',
+    'update channel set last_message = new.id, message_count = message_count + 1 where id = new.channel and new.parent is null',
+  ),
 ];
 
 const pageLength = 30;
@@ -57,8 +62,8 @@ async function messagesOf(channel: number, me: number): Promise<readonly object[
   );
   if (rows.length === 0) return [];
   const groups = await rowsOf<GroupRow>(
-    `select message, emoji, count(*) as count, max(person = ?) as isMine from reaction
-      where message in (${rows.map(() => '?').join()}) group by message, emoji order by message, emoji`,
+    `select message, emoji, count(*) as count, max(case when person = ? then 1 else 0 end) as isMine from reaction
+      where message in (${marksFor(rows)}) group by message, emoji order by message, emoji`,
     [me, ...rows.map(({ id }) => id)],
   );
   const byMessage = Map.groupBy(groups, ({ message }) => message);

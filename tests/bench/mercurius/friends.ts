@@ -1,6 +1,7 @@
 // The app of `../friends/friends.graphql`, written by hand for mercurius: prepared statements, an index for each list,
 // and the rules in SQL. No statement is sent for a single row of a page. It caches no data.
 import type { IResolvers } from 'mercurius';
+import { marksFor } from './database.ts';
 import { change, contextOf, rowsOf, serve } from './serve.ts';
 
 const schema = `
@@ -23,10 +24,11 @@ const tables = [
   'create table person (id int primary key, login varchar(64) not null unique, name varchar(200) not null)',
   'create table friendship (person int, friend int, since int not null, primary key (person, friend))',
   'create table hidden (viewer int, person int, primary key (viewer, person))',
-  `create table event (id int primary key, title varchar(200) not null, city int not null, day int not null,
-    key calendar (city, day))`,
+  `create table event (id int primary key, title varchar(200) not null, city int not null, day int not null)`,
+  'create index calendar on event (city, day)',
   `create table rsvp (id int primary key, event int not null, person int not null, is_going bool not null,
-    unique (person, event), key going (event, is_going, person))`,
+    unique (person, event))`,
+  'create index going on rsvp (event, is_going, person)',
 ];
 
 const pageLength = 10;
@@ -42,14 +44,14 @@ const countAndFirst = (rows: readonly object[]): object => ({
 async function eventsOf(city: number, day: number, me: number): Promise<readonly object[]> {
   const rows = await rowsOf<{ id: number; title: string }>(
     `select e.id, e.title, (select count(*) from rsvp r
-        where r.event = e.id and r.is_going = 1 and r.person not in ${hiddenPeople}) as totalCount
+        where r.event = e.id and r.is_going = true and r.person not in ${hiddenPeople}) as totalCount
       from event e where e.city = ? and e.day >= ? order by e.day limit ${pageLength}`,
     [me, city, day],
   );
   if (rows.length === 0) return [];
   const friends = await rowsOf<{ event: number }>(
     `select r.event, p.login, p.name from rsvp r join friendship f on f.friend = r.person straight_join person p on p.id = r.person
-      where f.person = ? and r.is_going = 1 and r.event in (${rows.map(() => '?').join()}) order by r.id desc`,
+      where f.person = ? and r.is_going = true and r.event in (${marksFor(rows)}) order by r.id desc`,
     [me, ...rows.map(({ id }) => id)],
   );
   const byEvent = Map.groupBy(friends, ({ event }) => event);
@@ -68,7 +70,7 @@ const resolvers: IResolvers = {
   },
   Mutation: {
     answer: async (_, { id, isGoing }: { id: string; isGoing: boolean }, { me }) => {
-      await change('update rsvp set is_going = ? where id = ? and person = ?', [Number(isGoing), id, me]);
+      await change('update rsvp set is_going = ? where id = ? and person = ?', [isGoing, id, me]);
       return { rsvp: { isGoing } };
     },
   },
@@ -87,7 +89,8 @@ const resolvers: IResolvers = {
             select theirs.friend as id, count(*) as pathCount, max(theirs.since) as latest
             from friendship mine straight_join friendship theirs on theirs.person = mine.friend where mine.person = ?
             group by theirs.friend
-            having id <> ? and id not in (select friend from friendship where person = ?) and id not in ${hiddenPeople}
+            having theirs.friend <> ? and theirs.friend not in (select friend from friendship where person = ?)
+              and theirs.friend not in ${hiddenPeople}
             order by pathCount desc, latest desc limit ${pageLength}
           ) best straight_join person p on p.id = best.id order by best.pathCount desc, best.latest desc`,
         [me, me, me, me],

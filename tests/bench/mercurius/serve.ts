@@ -2,7 +2,7 @@
 import Fastify, { type FastifyRequest } from 'fastify';
 import type { AddressInfo } from 'node:net';
 import mercurius, { type MercuriusOptions } from 'mercurius';
-import { createConnection, createPool, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
+import { openDatabase, type Value } from './database.ts';
 
 declare module 'mercurius' {
   interface MercuriusContext {
@@ -11,20 +11,23 @@ declare module 'mercurius' {
   }
 }
 
-const connections = 32;
-
-const url = new URL(process.argv[2] ?? '');
-export const pool = createPool({ uri: url.href, connectionLimit: connections });
-
-export async function rowsOf<Row>(sql: string, values: readonly (number | string)[]): Promise<readonly Row[]> {
-  const [rows] = await pool.execute<RowDataPacket[]>(sql, [...values]);
-  return rows as unknown as readonly Row[];
-}
+export const database = await openDatabase(process.argv[2] ?? '');
+export const { rowsOf } = database;
 
 /** Runs a statement that has the rules among its conditions. */
-export async function change(sql: string, values: (number | string)[]): Promise<void> {
-  const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, values);
+export async function change(sql: string, values: readonly Value[]): Promise<void> {
+  const { affectedRows } = await database.execute(sql, values);
   if (affectedRows === 0) throw new Error('the rules do not allow this');
+}
+
+/** The statements that run `work` after each new row of a table. */
+export function triggerAfterInsert(table: string, work: string): readonly string[] {
+  const trigger = `create trigger after_${table} after insert on ${table} for each row`;
+  if (!database.isPostgres) return [`${trigger} ${work}`];
+  return [
+    `create function after_${table}() returns trigger language plpgsql as $$ begin ${work}; return null; end $$`,
+    `${trigger} execute function after_${table}()`,
+  ];
 }
 
 /** Neither server checks a signature: the token names the person. */
@@ -34,19 +37,10 @@ export function contextOf({ headers }: FastifyRequest): { me: number } {
 
 /** Creates the tables, and serves until the parent process ends. */
 export async function serve(tables: readonly string[], options: MercuriusOptions): Promise<void> {
-  await createSchema();
-  for (const table of tables) await pool.query(table);
+  for (const table of tables) await database.define(table);
   const app = Fastify();
   await app.register(mercurius, { ...options, jit: 1 });
   await app.listen({ port: 0, host: '127.0.0.1' });
   process.send?.((app.server.address() as AddressInfo).port);
   process.on('disconnect', () => process.exit());
-}
-
-async function createSchema(): Promise<void> {
-  const server = new URL(url);
-  server.pathname = '';
-  const session = await createConnection(server.href);
-  await session.query(`create database if not exists \`${url.pathname.slice(1)}\``);
-  await session.end();
 }

@@ -3,8 +3,8 @@
 // by itself. It has no replication, no cache and no redundant data, so counts are computed. The unique key of a status
 // makes a retry harmless, like an idempotency key.
 import type { IResolvers, MercuriusLoaders } from 'mercurius';
-import type { ResultSetHeader } from 'mysql2/promise';
-import { pool, rowsOf, serve } from './serve.ts';
+import { marksFor } from './database.ts';
+import { database, rowsOf, serve } from './serve.ts';
 
 const schema = `
   type Query { user(id: ID, handle: String): User status(id: ID!): Status }
@@ -70,8 +70,6 @@ interface ListOf {
   readonly first: number;
 }
 
-const marks = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
-
 const resolvers: IResolvers = {
   Query: {
     user: async (_: unknown, { id, handle }: { id?: string; handle?: string }) => {
@@ -129,12 +127,12 @@ const resolvers: IResolvers = {
 };
 
 async function changed(sql: string, values: string[]): Promise<{ readonly changed: boolean }> {
-  const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, values);
+  const { affectedRows } = await database.execute(sql, values);
   return { changed: affectedRows > 0 };
 }
 
 async function inserted(sql: string, values: (string | null)[]): Promise<number> {
-  const [{ insertId }] = await pool.execute<ResultSetHeader>(sql, values);
+  const { insertId = 0 } = await database.execute(sql, values);
   return insertId;
 }
 
@@ -180,7 +178,7 @@ interface OwnedRow {
 
 async function counts(wanted: readonly Wanted[]): Promise<readonly number[]> {
   return eachKind(wanted, async (kind, owners) => {
-    const sql = `${lists[kind].count} (${marks(owners)}) group by owner`;
+    const sql = `${lists[kind].count} (${marksFor(owners)}) group by owner`;
     const rows = await rowsOf<{ readonly owner: number; readonly members: number }>(sql, owners);
     const members = new Map(rows.map((row) => [row.owner, row.members]));
     return ({ owner }) => members.get(owner) ?? 0;
@@ -210,7 +208,7 @@ async function eachKind<Value>(
 
 async function authors(wanted: readonly { readonly obj: StatusRow }[]): Promise<readonly (UserRow | null)[]> {
   const ids = [...new Set(wanted.map(({ obj }) => obj.author))];
-  const rows = await rowsOf<UserRow>(`select id, handle, name, bio from user where id in (${marks(ids)})`, ids);
+  const rows = await rowsOf<UserRow>(`select id, handle, name, bio from user where id in (${marksFor(ids)})`, ids);
   const users = new Map(rows.map((user) => [user.id, user]));
   return wanted.map(({ obj }) => users.get(obj.author) ?? null);
 }

@@ -10,7 +10,7 @@ export interface Mercurius {
   stop(): void;
 }
 
-/** `databaseUrl` names an existing schema, in which the tables are created. */
+/** `databaseUrl` names the database in which the tables are created. Only `server` needs MySQL; the apps also run on PostgreSQL. */
 export async function startMercurius(
   databaseUrl: string,
   program: 'server' | 'tracker' | 'chat' | 'friends' = 'server',

@@ -1,9 +1,9 @@
 // The app of `../tracker/tracker.graphql`, written by hand for mercurius: a prepared statement and an index for each list, the rules in SQL,
 // a stored count of stars, and tables of words. It caches no data, and its search of tickets finds only whole words.
 import type { IResolvers } from 'mercurius';
-import type { ResultSetHeader, RowDataPacket } from 'mysql2/promise';
 import type { FilterBar } from '../tracker/filter-bar.ts';
-import { change, contextOf, pool, rowsOf, serve } from './serve.ts';
+import { marksFor, type Value } from './database.ts';
+import { change, contextOf, database, rowsOf, serve, triggerAfterInsert } from './serve.ts';
 
 const schema = `
   type Query {
@@ -30,21 +30,29 @@ const schema = `
   enum Order { NEWEST PRIORITY DUE STARS }
 `;
 
+const stages = "('OPEN', 'STARTED', 'DONE')";
 const tables = [
   'create table person (id int primary key, login varchar(64) not null unique, name varchar(200) not null)',
   'create table project (id int primary key, slug varchar(64) not null unique, is_public bool not null)',
-  'create table membership (person int, project int, primary key (person, project), key of_project (project, person))',
-  `create table ticket (id int primary key, title varchar(200) not null, description text not null, stage enum('OPEN', 'STARTED', 'DONE') not null,
-    priority int not null, due_day int not null, project int not null, assignee int, stars int not null,
-    key board (project, stage, priority, id), key assigned (assignee, due_day, id), key wanted (stage, stars, id),
-    key newest (project, id), key workload (project, assignee, stage))`,
-  'create table word (word varchar(32), ticket int, project int not null, primary key (word, ticket), key in_project (project, word, ticket))',
+  'create table membership (person int, project int, primary key (person, project))',
+  'create index of_project on membership (project, person)',
+  ...(database.isPostgres ? [`create type stage as enum ${stages}`] : []),
+  `create table ticket (id int primary key, title varchar(200) not null, description text not null,
+    stage ${database.isPostgres ? 'stage' : `enum ${stages}`} not null,
+    priority int not null, due_day int not null, project int not null, assignee int, stars int not null)`,
+  'create index board on ticket (project, stage, priority, id)',
+  'create index assigned on ticket (assignee, due_day, id)',
+  'create index wanted on ticket (stage, stars, id)',
+  'create index newest on ticket (project, id)',
+  'create index workload on ticket (project, assignee, stage)',
+  'create table word (word varchar(32), ticket int, project int not null, primary key (word, ticket))',
+  'create index in_project on word (project, word, ticket)',
   'create table name_word (person int, word varchar(32), primary key (person, word))',
   'create table labelled (label int, ticket int, primary key (label, ticket))',
-  `create table note (id int auto_increment primary key, ticket int not null, author int not null, text text not null, is_internal bool not null,
-    key of_ticket (ticket, id, is_internal))`,
+  'create table note (id int auto_increment primary key, ticket int not null, author int not null, text text not null, is_internal bool not null)',
+  'create index of_ticket on note (ticket, id, is_internal)',
   'create table star (ticket int, person int, primary key (ticket, person))',
-  'create trigger count_stars after insert on star for each row update ticket set stars = stars + 1 where id = new.ticket',
+  ...triggerAfterInsert('star', 'update ticket set stars = stars + 1 where id = new.ticket'),
 ];
 
 const pageLength = 20;
@@ -53,8 +61,9 @@ const isMember = '(select 1 from membership m where m.person = ? and m.project =
 const mayRead = `(p.is_public or ${isMember})`;
 const card = 't.id as number, t.title, t.stage, t.priority, t.due_day as dueDay, t.stars, a.login, a.name, p.slug';
 const joins = 'straight_join project p on p.id = t.project left join person a on a.id = t.assignee';
-const project = `p.id, p.slug, if(${mayRead}, (select count(*) from ticket t where t.project = p.id and t.stage = 'OPEN'), 0) as totalCount`;
-const ownTicket = 'ticket t join membership m on m.project = t.project';
+const project = `p.id, p.slug, case when ${mayRead}
+  then (select count(*) from ticket t where t.project = p.id and t.stage = 'OPEN') else 0 end as totalCount`;
+const isOwnTicket = 'id = ? and exists (select 1 from membership m where m.person = ? and m.project = ticket.project)';
 const readableTicket = `from ticket t join project p on p.id = t.project where t.id = ? and ${mayRead}`;
 
 interface ProjectRow {
@@ -62,8 +71,6 @@ interface ProjectRow {
   readonly slug: string;
   readonly totalCount: number;
 }
-
-type Value = number | string;
 
 /** A page of tickets, which is read only if its nodes are selected. `rest`: the condition and the order. */
 function ticketsOf(from: string, rest: string, values: readonly [me: number, ...Value[]]) {
@@ -82,7 +89,7 @@ const orders = {
 /** Each combination of filters is a prepared statement of its own. */
 async function filteredTickets(slug: string, bar: FilterBar, me: number) {
   const parts: (readonly [condition: string, ...Value[]])[] = [['p.slug = ?', slug]];
-  if (bar.stages !== undefined) parts.push([`t.stage in (${bar.stages.map(() => '?').join()})`, ...bar.stages]);
+  if (bar.stages !== undefined) parts.push([`t.stage in (${marksFor(bar.stages)})`, ...bar.stages]);
   if (bar.priorityMin !== undefined) parts.push(['t.priority >= ?', bar.priorityMin]);
   if (bar.dueBefore !== undefined) parts.push(['t.due_day < ?', bar.dueBefore]);
   if (bar.assignee !== undefined)
@@ -104,32 +111,26 @@ async function edit(
   { id, title, priority }: { id: string; title: string; priority: number },
   me: number,
 ): Promise<void> {
-  const session = await pool.getConnection();
-  try {
-    await session.beginTransaction();
-    const [[ticket]] = await session.execute<RowDataPacket[]>(
-      `select t.title, t.project from ticket t where t.id = ?
-        and exists (select 1 from membership m where m.person = ? and m.project = t.project) for update`,
+  await database.inTransaction(async (session) => {
+    const [ticket] = await session.rowsOf<{ title: string; project: number }>(
+      `select title, project from ticket where ${isOwnTicket} for update`,
       [id, me],
     );
     if (ticket === undefined) throw new Error('the rules do not allow this');
     await session.execute('update ticket set title = ?, priority = ? where id = ?', [title, priority, id]);
-    await session.query('delete from word where ticket = ? and word in (?)', [
+    const [former, words] = [ticket.title.split(' '), [...new Set(title.split(' '))]];
+    await session.execute(`delete from word where ticket = ? and word in (${marksFor(former)})`, [
       Number(id),
-      String(ticket['title']).split(' '),
+      ...former,
     ]);
-    const rows = [...new Set(title.split(' '))].map((word) => [word, id, Number(ticket['project'])]);
-    await session.query('insert into word values ?', [rows]);
-    await session.commit();
-  } catch (error) {
-    await session.rollback();
-    throw error;
-  } finally {
-    session.release();
-  }
+    await session.execute(
+      `insert into word values ${words.map(() => '(?, ?, ?)').join()}`,
+      words.flatMap((word) => [word, id, ticket.project]),
+    );
+  });
 }
 
-async function first(sql: string, values: readonly (number | string)[]): Promise<object | null> {
+async function first(sql: string, values: readonly Value[]): Promise<object | null> {
   return (await rowsOf<object>(sql, values))[0] ?? null;
 }
 
@@ -176,13 +177,13 @@ const resolvers: IResolvers = {
       return { note: { text } };
     },
     move: async (_, { id, stage }: { id: string; stage: string }, { me }) => {
-      await change(`update ${ownTicket} set t.stage = ? where t.id = ? and m.person = ?`, [stage, id, me]);
+      await change(`update ticket set stage = ? where ${isOwnTicket}`, [stage, id, me]);
       return { ticket: { stage } };
     },
     assign: async (_, { id, assignee }: { id: string; assignee: string }, { me }) => {
       const person = await first('select login, name from person where id = ?', [assignee]);
       if (person === null) throw new Error('there is no such person');
-      await change(`update ${ownTicket} set t.assignee = ? where t.id = ? and m.person = ?`, [assignee, id, me]);
+      await change(`update ticket set assignee = ? where ${isOwnTicket}`, [assignee, id, me]);
       return { ticket: person };
     },
     edit: async (_, ticket: { id: string; title: string; priority: number }, { me }) => {
@@ -192,7 +193,7 @@ const resolvers: IResolvers = {
     star: async (_, { id }: { id: string }, { me }) => {
       const [ticket] = await rowsOf<{ stars: number }>(`select t.stars ${readableTicket}`, [id, me]);
       if (ticket === undefined) throw new Error('there is no such ticket');
-      const [{ affectedRows }] = await pool.execute<ResultSetHeader>('insert ignore into star values (?, ?)', [id, me]);
+      const { affectedRows } = await database.execute('insert ignore into star values (?, ?)', [id, me]);
       return { ticket: { stars: ticket.stars + affectedRows } };
     },
   },
@@ -226,8 +227,8 @@ const resolvers: IResolvers = {
       filteredTickets(slug, bar, me),
     members: async ({ slug }: Pick<ProjectRow, 'slug'>, _args, { me }) => ({
       nodes: await rowsOf(
-        `select o.name, if(${mayRead},
-          (select count(*) from ticket t where t.project = p.id and t.assignee = o.id and t.stage <> 'DONE'), 0) as totalCount
+        `select o.name, case when ${mayRead} then
+          (select count(*) from ticket t where t.project = p.id and t.assignee = o.id and t.stage <> 'DONE') else 0 end as totalCount
           from project p straight_join membership own on own.project = p.id straight_join person o on o.id = own.person
           where p.slug = ? order by own.person desc limit ${pageLength}`,
         [me, slug],
@@ -238,7 +239,7 @@ const resolvers: IResolvers = {
   Ticket: {
     assignee: (row: { login: string | null }) => (row.login === null ? null : row),
     project: joined,
-    notes: async (ticket: { number: number; isMember: number }) => {
+    notes: async (ticket: { number: number; isMember: boolean | number }) => {
       const [visible, values] = ['n.ticket = ? and n.is_internal <= ?', [ticket.number, ticket.isMember]];
       const nodes = await rowsOf(
         `select n.text, a.login, a.name from note n straight_join person a on a.id = n.author where ${visible} order by n.id limit ${pageLength}`,

@@ -24,3 +24,17 @@ test.each([
   expect(rows[0]).toMatchObject({ measured: 2_378 / 781, note: expect.stringMatching(/^2.56 to 11.52 in 3 rounds/) });
   expect(rows.every((row) => meets(row, 'bound'))).toBe(isAccepted);
 });
+
+test.each([
+  [300, 3, '300 µs with PostgreSQL and 400 µs with MariaDB'],
+  [500, 4, '400 µs with MariaDB and 500 µs with PostgreSQL'],
+])('a row has the lower ratio if the peer takes %i µs with PostgreSQL', (micros, measured, times) => {
+  const page = newPage();
+  const both = { ...round(100, 400), postgres: costOf(micros) };
+  const kinds = [{ name: 'page', draw: page, goal: 0, bound: 0 }];
+  const app = { name: 'chat', kinds, anyPage: anyOf([page]), allocatedKiB: { goal: 1, bound: 1 } } as const;
+
+  expect(rowsOfApp(app, { cold: both, rounds: new Map([[page, [both]]]) })).toMatchObject([
+    { measured, note: expect.stringContaining(times) },
+  ]);
+});

@@ -1,5 +1,5 @@
 // An app that `app.ts` runs on a node and on mercurius. `Ids` is what a client knows of one server's contents.
-import type { Connection } from 'mysql2/promise';
+import { marksFor, type PeerDatabase, type Value } from '../mercurius/database.ts';
 import { oneOf, type Random } from './draws.ts';
 import type { Limits } from './row.ts';
 
@@ -35,7 +35,7 @@ export interface ComparedApp<Ids> {
   readonly anyPage: Mix<Ids>;
   readonly anyWrite: DrawRequest<Ids>;
   readonly writeToNode: (url: string) => Promise<Ids>;
-  readonly writeToTables: (database: Connection) => Promise<Ids>;
+  readonly writeToTables: (database: PeerDatabase) => Promise<Ids>;
 }
 
 export const forBoth = <Value>(value: Value): ForEach<Value> => ({ node: value, mercurius: value });
@@ -56,11 +56,19 @@ export function anyOf<Ids>(parts: readonly DrawRequest<Ids>[]): Mix<Ids> {
   return Object.assign(draw, { parts });
 }
 
-/** `tables` has the rows of each table. */
-export async function fillTables(database: Connection, tables: Readonly<Record<string, unknown[][]>>): Promise<void> {
-  for (const [table, rows] of Object.entries(tables)) {
-    for (let from = 0; from < rows.length; from += rowsPerStatement)
-      await database.query(`insert ignore into ${table} values ?`, [rows.slice(from, from + rowsPerStatement)]);
-  }
-  await database.query(`analyze table ${Object.keys(tables).join()}`);
+/** `tables` has the rows of each table. `numbered`: those whose later rows get their ids from the database. */
+export async function fillTables(
+  database: PeerDatabase,
+  tables: Readonly<Record<string, readonly (readonly Value[])[]>>,
+  numbered: readonly string[] = [],
+): Promise<void> {
+  for (const [table, rows] of Object.entries(tables))
+    for (let from = 0; from < rows.length; from += rowsPerStatement) {
+      const some = rows.slice(from, from + rowsPerStatement);
+      const marks = some.map((row) => `(${marksFor(row)})`).join();
+      await database.execute(`insert ignore into ${table} values ${marks}`, some.flat());
+    }
+  if (database.isPostgres)
+    for (const table of numbered) await database.define(`select setval('${table}_id_seq', max(id)) from ${table}`);
+  await database.define(database.isPostgres ? 'vacuum analyze' : `analyze table ${Object.keys(tables).join()}`);
 }

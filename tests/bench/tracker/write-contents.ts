@@ -1,4 +1,4 @@
-import type { Connection } from 'mysql2/promise';
+import type { PeerDatabase } from '../mercurius/database.ts';
 import { association, entity, writeAll } from '../support/app-graph.ts';
 import { fillTables } from '../support/compared-app.ts';
 import { labelsOf, notes, people, projects, stars, tickets } from './contents.ts';
@@ -58,7 +58,7 @@ export async function writeToNode(url: string): Promise<Ids> {
 }
 
 /** Writes into the tables of `../mercurius/tracker.ts`. There, positions are the ids. */
-export async function writeToTables(database: Connection): Promise<Ids> {
+export async function writeToTables(database: PeerDatabase): Promise<Ids> {
   const tables = {
     person: people.map(({ nth, login, name }) => [nth, login, name]),
     project: projects.map(({ nth, slug, isPublic }) => [nth, slug, isPublic]),
@@ -69,10 +69,10 @@ export async function writeToTables(database: Connection): Promise<Ids> {
     ),
     name_word: people.flatMap(({ nth, name }) => name.split(' ').map((word) => [nth, word])),
     labelled: tickets.flatMap(({ nth, labels }) => labels.map((label) => [label, nth])),
-    note: notes.map(({ ticket, author, properties }) => [null, ticket, author, ...Object.values(properties)]),
+    note: notes.map(({ ticket, author, properties }, nth) => [nth + 1, ticket, author, ...Object.values(properties)]),
     star: stars.map(({ ticket, person }) => [ticket, person]),
   };
-  await fillTables(database, tables);
+  await fillTables(database, tables, ['note']);
   const idsOf = (all: readonly { readonly nth: number }[]): readonly string[] => all.map(({ nth }) => String(nth));
   return { people: idsOf(people), projects: idsOf(projects), labels: idsOf(labelsOf.flat()), tickets: idsOf(tickets) };
 }

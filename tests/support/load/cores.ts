@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { familyOf } from './process-usage.ts';
 
 /** Why processes cannot be pinned to a core on this machine, or null if they can. */
 export function pinningMissing(): string | null {
@@ -16,6 +17,11 @@ export function pin(pid: number, cores: string): string {
   const before = taskset(['-c', '-p', String(pid)]);
   taskset(['-a', '-c', '-p', cores, String(pid)]);
   return before.slice(before.lastIndexOf(':') + 1).trim();
+}
+
+/** Pins a process and all that it has started. */
+export function pinFamily(pid: number, cores: string): void {
+  for (const member of familyOf(pid)) pin(member, cores);
 }
 
 function taskset(args: readonly string[]): string {

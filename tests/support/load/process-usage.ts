@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
 const ticksPerSecond = 100;
@@ -8,14 +8,28 @@ export function cpuSeconds(pid: number): number {
   return secondsIn(pid, [11, 12]);
 }
 
-/** The same with all that the process has started, whether that still runs or not. */
+/** The CPU time of a process and of all that it has started, whether that still runs or not. */
 export function familyCpuSeconds(pid: number): number {
+  return familyOf(pid).reduce((sum, member) => sum + secondsWithEndedChildren(member), 0);
+}
+
+/** A process and its running descendants. */
+export function familyOf(pid: number): readonly number[] {
+  const lines = execFileSync('ps', ['-e', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n');
+  const byParent = Map.groupBy(
+    lines.map((line) => line.trim().split(/\s+/).map(Number)),
+    ([, parent]) => parent,
+  );
+  const from = (own: number): readonly number[] => [
+    own,
+    ...(byParent.get(own) ?? []).flatMap(([child = 0]) => from(child)),
+  ];
+  return from(pid);
+}
+
+function secondsWithEndedChildren(pid: number): number {
   try {
-    const children = spawnSync('pgrep', ['-P', String(pid)], { encoding: 'utf8' }).stdout.match(/\d+/g) ?? [];
-    return [...children].reduce(
-      (sum, child) => sum + familyCpuSeconds(Number(child)),
-      secondsIn(pid, [11, 12, 13, 14]),
-    );
+    return secondsIn(pid, [11, 12, 13, 14]);
   } catch (error) {
     // A child may end while it is read.
     if (error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ESRCH')) return 0;
