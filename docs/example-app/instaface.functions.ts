@@ -1,4 +1,4 @@
-import type { Client, Functions } from './instaface.types.ts';
+import type { Functions, JobClient } from './instaface.types.ts';
 
 const dayMs = 86_400_000;
 
@@ -27,8 +27,8 @@ export const Loan: Functions['Loan'] = (loan, before, graph) => {
 };
 
 /** Sends a message through the service at MAIL_URL. If that fails, it is tried again with the same key. */
-export async function tellOwner(input: { loan: string }, client: Client) {
-  const { loan } = await client.execute(
+export async function tellOwner(input: { loan: string }, client: JobClient) {
+  const { loan } = await client.query(
     'query ($loan: ID!) { loan(id: $loan) { tool { name owner { handle } } borrower { name } } }',
     input,
   );
@@ -43,7 +43,7 @@ export async function tellOwner(input: { loan: string }, client: Client) {
 
 /** Every night at 3:00 UTC. */
 export const schedule = { forgetLoans: '0 3 * * *' };
-export async function forgetLoans(_: unknown, client: Client) {
+export async function forgetLoans(_: unknown, client: JobClient) {
   const where = { end: { lt: new Date(Date.now() - 365 * dayMs).toISOString() } };
-  await client.execute('mutation ($where: LoanFilter!) { deleteLoans(input: { where: $where }) { count } }', { where });
+  await client.mutate('mutation ($where: LoanFilter!) { deleteLoans(input: { where: $where }) { count } }', { where });
 }

@@ -213,7 +213,7 @@ describe('declarations', () => {
     ['type Node @entity { name: String }', /^schema:2: Node is the name of a built-in type: choose another one$/],
     [
       'type User @entity { email: String }',
-      /^schema:2: User is a built-in type: .* "extend type User", .* --no-social$/,
+      /^schema:2: User is a built-in type: .* "extend type User", .* `extend schema @noSocial`$/,
     ],
     ['type Query { today: Int }', /^schema:2: Query is a built-in type: .* the queries and mutations that they bring/],
     ['scalar DateTime', /^schema:2: DateTime is built in: leave this definition out$/],

@@ -99,7 +99,8 @@ async function runApp<Ids>(app: ComparedApp<Ids>, cache: Cache): Promise<readonl
       const peer = await withPreload(allocationServer, () => startMercurius(url, app.name));
       cleanUps.push(() => peer.stop());
       const tables = await openDatabase(url);
-      const ids = await app.writeToTables(tables).finally(() => tables.end());
+      cleanUps.push(() => tables.end());
+      const ids = await app.writeToTables(tables);
       const [random, rest] = [seededRandom(2), () => Promise.resolve()];
       return { app, name: 'mercurius', url: peer.url, pids: [peer.pid, pid], ids, posts, random, rest };
     };

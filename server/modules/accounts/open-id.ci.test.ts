@@ -82,7 +82,7 @@ test.each([
   ['', 'needs both'],
   ['http://id.example', 'an https URL'],
   ['https://id.example/.well-known/openid-configuration', 'an https URL'],
-  ['https://id.example', 'needs --accounts'],
+  ['https://id.example', 'needs accounts'],
 ])('the issuer "%s" is refused: %s', (issuer, problem) => {
   const env = { INSTAFACE_OIDC_ISSUER: issuer, INSTAFACE_OIDC_CLIENT_ID: 'app' };
   expect(() => readConfig({ flags: { id: 'n1' }, env })).toThrow(problem);

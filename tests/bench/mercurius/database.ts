@@ -7,7 +7,7 @@ import {
   type ResultSetHeader,
   type RowDataPacket,
 } from 'mysql2/promise';
-import pg from 'pg';
+import { Client, Pool, types, type PoolClient, type QueryConfig } from 'pg';
 
 export type Value = boolean | number | string | null;
 
@@ -57,22 +57,22 @@ async function openMysql(url: URL): Promise<PeerDatabase> {
 }
 
 async function openPostgres(url: URL): Promise<PeerDatabase> {
-  const [server, name] = [new pg.Client(new URL('/postgres', url).href), url.pathname.slice(1)];
+  const [server, name] = [new Client(new URL('/postgres', url).href), url.pathname.slice(1)];
   await server.connect();
   const { rowCount } = await server.query('select from pg_database where datname = $1', [name]);
   if (rowCount === 0) await server.query(`create database "${name}"`);
   await server.end();
   // Counts are small enough for numbers.
-  pg.types.setTypeParser(pg.types.builtins.INT8, Number);
+  types.setTypeParser(types.builtins.INT8, Number);
   // An idle connection stays open, so that it keeps its prepared statements.
-  const pool = new pg.Pool({ connectionString: url.href, max: connections, idleTimeoutMillis: 0 });
+  const pool = new Pool({ connectionString: url.href, max: connections, idleTimeoutMillis: 0 });
   const prepared = new Map<string, { readonly name: string; readonly text: string }>();
-  const queryOf = (sql: string, values: readonly Value[]): pg.QueryConfig => {
+  const queryOf = (sql: string, values: readonly Value[]): QueryConfig => {
     const known = prepared.get(sql) ?? { name: `s${prepared.size}`, text: forPostgres(sql) };
     prepared.set(sql, known);
     return { ...known, values: [...values] };
   };
-  const statementsOf = (session: pg.Pool | pg.PoolClient): Statements => ({
+  const statementsOf = (session: Pool | PoolClient): Statements => ({
     rowsOf: async <Row>(sql: string, values: readonly Value[]) =>
       (await session.query(queryOf(sql, values))).rows as readonly Row[],
     execute: async (sql, values) => ({ affectedRows: (await session.query(queryOf(sql, values))).rowCount ?? 0 }),

@@ -39,7 +39,7 @@ export async function privatePostgresServer(): Promise<PostgresService | null> {
   });
   try {
     if (isRoot) chownSync(server.folder, nobody, nobody);
-    const [command = '', ...words] = [...asOwner, beside('initdb'), '-D', server.folder];
+    const [command, ...words] = [...asOwner, beside('initdb'), '-D', server.folder];
     execFileSync(command, [...words, '--username=peer', '--auth=trust', '--locale=C', '--encoding=UTF8'], { cwd: '/' });
     await server.start();
   } catch (error) {
