@@ -29,7 +29,7 @@ const tables = [
   'create table employment (person int, workspace int, primary key (person, workspace))',
   `create table channel (id int primary key, name varchar(200) not null, is_public bool not null, workspace int not null,
     last_message int, message_count int not null)`,
-  'create table membership (person int, channel int, read_count int not null, primary key (person, channel))',
+  'create table membership (person int, channel int, read_count int not null, primary key (person, channel) /* include (read_count) */)',
   `create table message (id int auto_increment primary key, channel int not null, parent int, author int not null,
     text text not null)`,
   'create index history on message (channel, parent, id)',

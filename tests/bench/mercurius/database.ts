@@ -103,13 +103,17 @@ async function transact<Session extends { query(sql: string): Promise<unknown>; 
   }
 }
 
-/** PostgreSQL takes no hints, numbers its placeholders, and keeps capital letters only in quoted names. */
+/**
+ * PostgreSQL takes no hints, numbers its placeholders, and keeps capital letters only in quoted names. Its primary key
+ * does not hold the other columns, so a comment names those to include.
+ */
 function forPostgres(sql: string): string {
   let placeholders = 0;
   return sql
     .replaceAll(/ force index \(\w+\)/g, '')
     .replaceAll('straight_join', 'join')
     .replace('int auto_increment', 'serial')
+    .replace(/\/\* (include \(\w+\)) \*\//, '$1')
     .replace(/^insert ignore ([^]*)/, 'insert $1 on conflict do nothing')
     .replaceAll(/\b[a-z]+[A-Z]\w*/g, '"$&"')
     .replaceAll('?', () => `$${++placeholders}`);

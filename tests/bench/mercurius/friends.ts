@@ -22,7 +22,7 @@ const schema = `
 /** Friendships and blocks have a row for each direction. Friends are never hidden, so they need no check. */
 const tables = [
   'create table person (id int primary key, login varchar(64) not null unique, name varchar(200) not null)',
-  'create table friendship (person int, friend int, since int not null, primary key (person, friend))',
+  'create table friendship (person int, friend int, since int not null, primary key (person, friend) /* include (since) */)',
   'create table hidden (viewer int, person int, primary key (viewer, person))',
   `create table event (id int primary key, title varchar(200) not null, city int not null, day int not null)`,
   'create index calendar on event (city, day)',

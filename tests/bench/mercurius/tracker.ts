@@ -45,7 +45,7 @@ const tables = [
   'create index wanted on ticket (stage, stars, id)',
   'create index newest on ticket (project, id)',
   'create index workload on ticket (project, assignee, stage)',
-  'create table word (word varchar(32), ticket int, project int not null, primary key (word, ticket))',
+  'create table word (word varchar(32), ticket int, project int not null, primary key (word, ticket) /* include (project) */)',
   'create index in_project on word (project, word, ticket)',
   'create table name_word (person int, word varchar(32), primary key (person, word))',
   'create table labelled (label int, ticket int, primary key (label, ticket))',

@@ -14,6 +14,14 @@ export interface PostgresService {
 
 /** PostgreSQL refuses to run as root, so root runs it as this user. */
 const nobody = 65_534;
+const settings = [
+  'listen_addresses=127.0.0.1',
+  'unix_socket_directories=',
+  'shared_buffers=1GB',
+  'jit=off',
+  // The usual value for SSDs. The default is for spinning disks, and makes the planner scan whole tables.
+  'random_page_cost=1.1',
+];
 
 /** Starts PostgreSQL with its own folder and port, and with durable commits. Null if it is not installed. */
 export async function privatePostgresServer(): Promise<PostgresService | null> {
@@ -24,7 +32,6 @@ export async function privatePostgresServer(): Promise<PostgresService | null> {
   const isRoot = process.getuid?.() === 0;
   const asOwner = isRoot ? ['setpriv', `--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups'] : [];
   const beside = (name: string): string => join(dirname(realpathSync(program)), name);
-  const settings = ['listen_addresses=127.0.0.1', 'unix_socket_directories=', 'shared_buffers=1GB', 'jit=off'];
   const server = new ServiceProcess({
     command: (folder) => [
       ...asOwner,
