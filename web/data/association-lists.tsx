@@ -8,6 +8,7 @@ import { IconButton } from '../parts/icon-button.tsx';
 import { formatKnown } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
+import { Description } from './description.tsx';
 import { associatedDocument, type Entity } from './entity-documents.ts';
 import { useOperation } from './entity-dialog.tsx';
 import { associationInput, referencesIn, type Written } from './entity-input.ts';
@@ -151,7 +152,7 @@ function Additions({ type, types, entity, rights, association, only, back }: Add
   const mayAdd = rights.add.includes(association.field);
   return (
     <div className="tools list-tools">
-      {association.description === null ? null : <p className="faint">{association.description}</p>}
+      <Description text={association.description} />
       {mayAdd && back !== null && only?.mayCreate === true ? (
         <NewEntity type={only} types={types} given={{ [back.field]: writeReference(entity) }} />
       ) : null}

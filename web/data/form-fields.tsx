@@ -1,4 +1,5 @@
 import { useId, type ReactNode } from 'react';
+import { withCode } from './description.tsx';
 import { EntityPicker } from './entity-picker.tsx';
 import { propertyField, type Written } from './entity-input.ts';
 import { readReference, type Association, type EntityType, type Property } from './entity-types.ts';
@@ -106,7 +107,7 @@ function FormRow(props: {
       </label>
       {props.children}
       <p id={`${id}-note`} className={problem === undefined ? 'faint' : 'problem'}>
-        {problem ?? props.note}
+        {problem ?? withCode(props.note)}
       </p>
     </div>
   );

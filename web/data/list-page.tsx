@@ -10,6 +10,7 @@ import { useTitle } from '../parts/window.ts';
 import { urlOfOperation } from '../playground/operation-url.ts';
 import { countOf } from '../parts/format.ts';
 import { useSeesAccounts } from './account/sees-accounts.ts';
+import { Description } from './description.tsx';
 import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
 import { Deletion } from './deletion.tsx';
@@ -68,7 +69,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         </h1>
         <Acts type={type} types={types} />
       </header>
-      {type.description === null ? null : <p className="faint">{type.description}</p>}
+      <Description text={type.description} />
       <div className="tools list-tools">
         <SearchBox text={q} onSearch={(text) => show({ q: text })} />
         <ListFilters type={type} types={types} where={where} onChange={(next) => show({ where: next })} />

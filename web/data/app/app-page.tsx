@@ -4,6 +4,7 @@ import { ownRole } from '../../connection/token.ts';
 import { useObservable } from '../../parts/observable.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { isOwnType, useIsSocial } from '../../social/use-declared.ts';
+import { Description, withCode } from '../description.tsx';
 import { Total } from '../entity-table.tsx';
 import type { EntityType, Mutation } from '../entity-types.ts';
 import { useEntityTypes } from '../use-entity-types.ts';
@@ -48,7 +49,7 @@ export function AppPage(): ReactNode {
                 <span>{type.type}</span>
                 {index < COUNTED_MAX ? <Total type={type} /> : null}
               </Link>
-              {type.description === null ? null : <p className="faint">{type.description}</p>}
+              <Description text={type.description} />
             </li>
           ))}
         </ul>
@@ -73,7 +74,7 @@ function Mutations(props: { readonly mutations: readonly Mutation[]; readonly ty
             <button type="button" className="button" onClick={() => setOpen(mutation)}>
               {mutation.name}
             </button>
-            {mutation.description === null ? null : <span className="faint">{mutation.description}</span>}
+            {mutation.description === null ? null : <span className="faint">{withCode(mutation.description)}</span>}
           </li>
         ))}
       </ul>

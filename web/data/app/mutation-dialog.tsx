@@ -4,6 +4,7 @@ import { urqlClient } from '../../connection/page-client.ts';
 import { FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { useUnsaved } from '../../parts/unsaved.tsx';
+import { Description } from '../description.tsx';
 import { mutationDocument } from '../entity-documents.ts';
 import { entityInput, type Written } from '../entity-input.ts';
 import type { Association, EntityType, Labelled, Mutation, Property } from '../entity-types.ts';
@@ -43,7 +44,7 @@ export function MutationDialog({ mutation, types, onClose }: MutationProps): Rea
   const common = { types, fields, problems, onWrite: write };
   return (
     <Modal title={mutation.name} isWrittenIn onClose={onClose}>
-      {mutation.description === null ? null : <p className="faint">{mutation.description}</p>}
+      <Description text={mutation.description} />
       <form className="edit entity-form" onSubmit={(event) => void send(event)} noValidate>
         {all.map((each) =>
           'to' in each ? (
