@@ -84,8 +84,8 @@ function findingOf({ name, field, fault, remedy }: Suspect, ids: readonly string
   return {
     code: 'ENTITIES_UNREADABLE',
     subject: field,
-    message: `${fault}. Reading it would fail for ${count}${examples}`,
-    advice: `${remedy}; to accept that it fails, add \`extend schema @abandon(data: ${JSON.stringify(name)})\``,
+    message: `${fault}. The field does not fit ${count}${examples}`,
+    advice: `${remedy}; to accept that it then fails or is null, add \`extend schema @abandon(data: ${JSON.stringify(name)})\``,
     entities: ids,
   };
 }
