@@ -109,6 +109,26 @@ test('an import of entities tells which required associations they still lack', 
   expect(await ask('{ review(code: "r1") { place { name } } }')).toEqual({ review: { place: { name: '7' } } });
 });
 
+test('an empty cell of a required association is refused for a new entity, and keeps that of an old one', async () => {
+  const notices: string[] = [];
+  const options = { urls: cluster.urls, type: 'Review', onProgress: () => {} };
+  const importRows = (rows: string, skipErrors = false) => {
+    const file = write('cells.csv', `code,text,place\n${rows}\n`);
+    return importFile({ ...options, file, skipErrors, onNotice: (text) => void notices.push(text) });
+  };
+  await importFile({ ...options, type: 'Place', file: write('places.csv', 'name,size\nInn,1\n') });
+  const read = (code: string) => ask(`{ review(code: "${code}") { text place { name } } }`);
+  for (const rows of ['c1,A,Inn\nc2,B,', 'c1,A,Inn\nc2,B," "'])
+    await expect(importRows(rows)).rejects.toThrow('line 3: place is empty, but a new Review requires it');
+  await expect(importRows('c1,A,')).rejects.toThrow('line 2: place is empty');
+  expect(await read('c1')).toEqual({ review: null });
+  await importRows('c1,A,Inn');
+  await importRows('c1,New,\nc2,B,Inn');
+  expect(await read('c1')).toEqual({ review: { text: 'New', place: { name: 'Inn' } } });
+  await importRows('c3,C,', true);
+  expect(notices.filter((text) => text.includes('is empty'))).toEqual([expect.stringContaining('will lack it')]);
+});
+
 test('a table with long texts is sent in requests that a node takes', async () => {
   const caption = 'é'.repeat(5_000);
   const rows = Array.from({ length: 1_000 }, (_, nth) => `long-${nth},${caption}\n`);

@@ -144,7 +144,7 @@ function missingFinding(declarations: Declarations, type: string, { association,
     code: 'ASSOCIATION_MISSING',
     subject: entityTypeName(declarations, type),
     message: `${associationName(association)} (a ${entityTypeName(declarations, association.toType)}) is required, and ${count} stored have none: ${ids.slice(0, shownMax).join(', ')}${more}`,
-    advice: `give each of them one, also after the restart: until then, reading the field fails for them (SCHEMA_DIFFERS)`,
+    advice: `give each of them one, also after the restart: until then, the field fails for them (SCHEMA_DIFFERS), or is null if it has no !`,
     entities: ids,
   };
 }

@@ -55,7 +55,8 @@ export async function checkForeignGraph(
     progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
     records: async function* () {
       if (foreignKeys.length === 0) return yield* readAgain();
-      const split = (record: EntityRecord) => splitForeignKeys(record, kinds);
+      const required = kinds.lacking.map(({ field }) => field).filter((field) => foreignKeys.includes(field));
+      const split = (record: EntityRecord) => splitForeignKeys(record, kinds, required);
       for await (const some of readAgain())
         yield some.map((each) => (each?.kind === 'node' ? split(each).entity : each));
       // After all entities, since one may refer to another further below.

@@ -7,10 +7,14 @@ import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests } from '#server/import-export/seed/look-up.ts';
 
-/** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
+/**
+ * The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. `required`: the
+ * columns that a new entity must fill.
+ */
 export function splitForeignKeys(
   record: EntityRecord,
   { foreignKeys, from: { isKeyless } }: ImportKinds,
+  required: readonly string[],
 ): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
   const { line, text, name: from, properties, createdAt: time = null } = record;
   const all = Object.entries(properties ?? {});
@@ -20,11 +24,13 @@ export function splitForeignKeys(
     const { type } = foreignKey;
     return [{ kind: 'edge', line, text, from, type, to: String(to), time, properties: null, foreignKey }];
   });
-  if (associations.length === 0) return { entity: record, associations };
+  const emptyField = required.find((field) => !associations.some(({ foreignKey }) => foreignKey?.field === field));
+  const entity = emptyField === undefined ? record : { ...record, emptyField };
+  if (associations.length === 0) return { entity, associations };
   const own = Object.fromEntries(all.filter(([name]) => !foreignKeys.has(name)));
   const endNames =
     isKeyless && Object.fromEntries(associations.map(({ foreignKey, to }) => [foreignKey?.field ?? '', to]));
-  return { entity: { ...record, properties: own, ...(endNames && { endNames }) }, associations };
+  return { entity: { ...entity, properties: own, ...(endNames && { endNames }) }, associations };
 }
 
 /** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
@@ -59,6 +65,24 @@ export async function checkForeignKeys(
   } finally {
     inFile.close();
   }
+}
+
+/** Describes the first row that would create an entity without a required association. Null if there is none. */
+export async function firstEmptyForeignKey(
+  graph: CheckedGraph,
+  { client, kinds, known }: { readonly client: Client; readonly kinds: ImportKinds; readonly known: EntityNames },
+): Promise<string | null> {
+  if (!kinds.lacking.some(({ field }) => graph.foreignKeys.includes(field))) return null;
+  const withEmptyCells = async function* (): AsyncGenerator<readonly EntityRecord[]> {
+    for await (const records of graph.records())
+      yield records.flatMap((record) => (record?.kind === 'node' && record.emptyField !== undefined ? record : []));
+  };
+  for await (const some of inRequests(withEmptyCells())) {
+    const names = some.map(({ name }) => ({ kind: kinds.from, name }));
+    const row = some[(await known.lookUp(client, names)).indexOf(null)];
+    if (row !== undefined) return `line ${row.line}: ${row.emptyField} is empty, but a new ${row.type} requires it`;
+  }
+  return null;
 }
 
 function isAssociation(record: ImportRecord): record is AssociationRecord {

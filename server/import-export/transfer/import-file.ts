@@ -8,7 +8,7 @@ import { openNotes, openSource, inFile, type EdgeImportOptions, type ImportSourc
 import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
-import { checkForeignKeys } from './foreign-keys.ts';
+import { checkForeignKeys, firstEmptyForeignKey } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
 import { asCopy, askForSchema } from './abandoned-data.ts';
 import { EntityNames } from './entity-names.ts';
@@ -76,6 +76,10 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, { client, file: options.file, known });
+    const empty = kinds && (await firstEmptyForeignKey(graph, { client, kinds, known }));
+    if (empty !== null && options.skipErrors !== true)
+      throw new UsageError(`${options.file}, ${empty}. Nothing was imported: fill or remove such rows.`);
+    if (empty !== null) options.onNotice?.(`Attention: ${options.file}, ${empty}. Such entities will lack it.`);
     const sender = new GraphSender(
       graph,
       { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
@@ -94,7 +98,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
         (each) => !graph.foreignKeys.includes(each.field),
       ))
         options.onNotice?.(
-          `The new ${owner} entities lack the required \`${field}\`. Import the ${association} associations too: until then, reading that field fails.`,
+          `The new ${owner} entities lack the required \`${field}\`. Import the ${association} associations too: until then, that field fails or is null.`,
         );
     return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
   } finally {
