@@ -81,6 +81,9 @@ export class EmbeddedGraph implements Graph {
   }
 
   as(subject: string | null): ReturnType<Graph['as']> {
+    // Without this check, a missing name would give the rights of an operator.
+    if (subject !== null && typeof subject !== 'string')
+      throw new TypeError('as() takes the name of a person, or null');
     return {
       ...this.#operationsOf(subject),
       sendPicture: (file, options) => this.sendPicture(file, { ...options, subject }),

@@ -1,5 +1,7 @@
 // Goal: `client.as` has the rights of one person, and no others. Method: a job in this process sends requests as people, and prints what it gets.
 import { expect, test } from 'vitest';
+import { connect } from '#server/client/client.ts';
+import type { Graph } from '#server/embedded/start.ts';
 import { appWith, change } from './app-with-functions.ts';
 
 const schema = `
@@ -48,7 +50,7 @@ interface Request {
 }
 
 async function start() {
-  const { graph, lines } = await appWith(schema, functions, { memory: true, social: false, accounts: true });
+  const { graph, lines } = await appWith(schema, functions, { memory: true, social: false, accounts: true, port: 0 });
   const reports = () => lines.flatMap((line) => /^answers (.*)/.exec(JSON.parse(line).msg)?.[1] ?? []);
   async function inJob(requests: readonly Request[], { failsOnce = false } = {}): Promise<unknown> {
     const { length } = reports();
@@ -140,4 +142,32 @@ test('a test sends a private file as a person, and only they can use it', async 
   await change(graph, `{ updatePerson(input: { id: "${ada}", isBanned: true }) { __typename } }`);
   const sent = graph.as('ada').sendFile(Buffer.from('more'), { private: true });
   await expect(sent).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('a person with a session is the same as the one whom a job or a test names', async () => {
+  const { ada, graph, inJob } = await start();
+  const client = connect([graph.url]);
+  const signUp =
+    'mutation { signUp(input: { handle: "cy" }, password: "seven green kettles") { token person { id } } }';
+  const { token, person } = (await client.mutate<{ signUp: { token: string; person: { id: string } } }>(signUp)).signUp;
+  const cy = connect([graph.url], { token });
+  const scanOf = async (sender: Pick<Graph, 'sendFile'>, text: string) =>
+    `scan: "${await sender.sendFile(Buffer.from(text), { private: true })}"`;
+  const [ofSession, ofName] = [await scanOf(cy, 'one'), await scanOf(graph.as('cy'), 'two')];
+  const attach = (name: string, author: string) => inJob([{ name, text: create(author, ofSession) }]);
+  expect(await cy.mutate(create(person.id, ofName))).toEqual(created);
+  await expect(cy.mutate(create(person.id, await scanOf(graph.as('ada'), 'three')))).rejects.toMatchObject({
+    code: 'NOT_FOUND',
+  });
+  expect([await attach('cy', person.id), await attach('ada', ada)]).toEqual([[created], ['NOT_FOUND']]);
+
+  // What a session has sent does not pass on with the name.
+  await change(graph, `{ updatePerson(input: { id: "${person.id}", handle: "di" }) { __typename } }`);
+  await change(graph, `{ updatePerson(input: { id: "${ada}", handle: "cy" }) { __typename } }`);
+  expect([await attach('di', person.id), await attach('cy', ada)]).toEqual([[created], ['NOT_FOUND']]);
+});
+
+test('a test that forgets the name does not act as an operator', async () => {
+  const { graph } = await start();
+  expect(() => Reflect.apply(graph.as.bind(graph), null, [undefined])).toThrow(TypeError);
 });

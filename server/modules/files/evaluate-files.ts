@@ -8,6 +8,7 @@ import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { copiesOf, type FileReference } from './copied-files.ts';
 import { checkFile, checkPicture } from './file-limits.ts';
@@ -175,6 +176,24 @@ function sendersOf(draft: GraphDraft, id: EntityId): readonly JsonValue[] {
   return Array.isArray(senders) ? senders : [];
 }
 
+/**
+ * Whether the client of the command is among the senders of a file. A lease names a person by their id if they had a session, and
+ * otherwise by their name, as in a job or a test. Either one is the same person.
+ */
+function hasSent(
+  { actor: subject = null, session }: Command,
+  senders: readonly JsonValue[],
+  { draft, view }: { readonly draft: GraphDraft; readonly view: GraphView },
+): boolean {
+  const isSender = (person?: EntityId): boolean => senders.includes(senderName({ subject, person }));
+  if (session !== undefined) return isSender(session.person) || (subject !== null && isSender());
+  if (isSender()) return true;
+  const property = draft.declarations.rules?.subject;
+  const person = property && subjectEntity(draft, property, subject);
+  // The command itself may have given the name to somebody else.
+  return !!person && person === subjectEntity(view, property, subject) && isSender(person);
+}
+
 interface Change {
   readonly entity: EntityId;
   /** The hashes of files. */
@@ -236,9 +255,8 @@ function writtenIn(now: Entity, old: Entity | null, { declarations }: GraphDraft
  * readers, and for properties of any kind, since the schema may change.
  */
 function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Written[], command: Command | null): void {
-  const { actor: subject, session } = command ?? {};
-  const sender = subject === undefined ? null : senderName({ subject, person: session?.person });
-  const needsSender = (key: string): boolean => sender !== null && isPrivateKey(key);
+  const isBound = command?.actor !== undefined;
+  const needsSender = (key: string): boolean => isBound && isPrivateKey(key);
   const keys = written.filter(({ key, property }) => property !== null || needsSender(key)).map(({ key }) => key);
   const files = identify(draft, keys);
   draft.need(files.flatMap(({ id }) => [leaseOf(id), { kind: 'entity', id }]));
@@ -249,14 +267,14 @@ function refuseMissing(draft: GraphDraft, view: GraphView, written: readonly Wri
     if (property === null && !needsSender(key)) continue;
     const id = ids.get(key);
     const entity = id === undefined ? null : draft.entity(id);
-    const isOfClient = sender !== null && !isCopied(each);
+    const isOfClient = isBound && !isCopied(each);
     // An import, `undelete` or a trigger's copy may still have such a path.
     if (!isOfClient && isTakenDown(entity)) continue;
     if (entity && isKeptFor(command, draft, entity.id)) continue;
     if (
       !entity ||
       !contentOf(key, entity) ||
-      (isOfClient && isPrivateKey(key) && !sendersOf(draft, entity.id).includes(sender))
+      (isOfClient && isPrivateKey(key) && !hasSent(command, sendersOf(draft, entity.id), { draft, view }))
     ) {
       const which = needsSender(key) ? 'that you have sent within a day' : '(any more)';
       const kind = isPlainFileKey(key) ? 'file' : 'picture';
