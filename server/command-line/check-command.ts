@@ -40,6 +40,11 @@ export interface CheckCommand {
   readonly rules?: boolean;
 }
 
+/** Warnings of the operations in an app's functions that its schema does not allow. */
+export function staleDocumentsOf({ functions, workingFolder }: OwnSchema, { typeDefs }: NodeSchema): readonly string[] {
+  return functions ? mistakesInDocuments(readCode(functions), typeDefs, workingFolder) : [];
+}
+
 /** Returns the text to print. `usable` is false if a node would refuse the schema, or if stored data contradicts it. */
 export async function checkCommand(
   command: CheckCommand,
@@ -59,10 +64,7 @@ export async function checkCommand(
     return { text, usable: false };
   }
   const { declarations, typeDefs, functionFields } = read;
-  const warnings = [
-    ...read.warnings.map((warning) => withTriggers(warning, read)),
-    ...(schema.functions ? mistakesInDocuments(readCode(schema.functions), read.typeDefs, schema.workingFolder) : []),
-  ];
+  const warnings = [...read.warnings.map((warning) => withTriggers(warning, read)), ...staleDocumentsOf(schema, read)];
   const { errors, findings } = await compareWithData(read, command);
   const usable = errors.length === 0;
   // The rules of jobs do not make an app one with rules.

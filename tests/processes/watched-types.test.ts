@@ -154,6 +154,12 @@ export const buy: Functions['buy'] = ({ name }, graph) => graph.createTool({ nam
   save('instaface.functions.ts', buy('price +'));
   expect(await said('nodes cannot use it')).toMatch(/instaface\.functions\.ts changed[^]*instaface\.functions\.ts:\d+/);
   expect(await priceOf('plane')).toEqual({ buy: { price: 2 } });
+
+  const job = "export async function count(_, client) { await client.query('{ tools { nodes { price } } }'); }";
+  save('instaface.functions.ts', `${buy('price')}\n${job}`);
+  await said(done);
+  save('instaface.graphql', schema.replace('price: Int', 'cost: Int @was(name: "price")'));
+  expect(await said(done)).toContain('instaface.functions.ts:5: this operation will fail: Cannot query field "price"');
 });
 
 test(

@@ -7,7 +7,14 @@ import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
-import { checkFunctions, clientSchemaText, compareWithData, orErrors, writeTypes } from '../check-command.ts';
+import {
+  checkFunctions,
+  clientSchemaText,
+  compareWithData,
+  orErrors,
+  staleDocumentsOf,
+  writeTypes,
+} from '../check-command.ts';
 import { hasWrittenSchema, updateWrittenSchema } from '../written-schema.ts';
 import type { CheckCalls } from './app-checker.ts';
 
@@ -27,7 +34,7 @@ const check: CheckCalls['check'] = (urls) =>
       urls && checkFunctions(own, schema),
     ]);
     last.isUsable = errors.length === 0;
-    return last.isUsable ? { warnings: schema.warnings, findings } : { errors };
+    return last.isUsable ? { warnings: [...schema.warnings, ...staleDocumentsOf(own, schema)], findings } : { errors };
   });
 
 const generate: CheckCalls['generate'] = async () => {

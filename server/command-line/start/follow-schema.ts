@@ -90,7 +90,7 @@ export class SchemaFollower {
       this.#firstCheck = this.#warn().catch(() => {});
   }
 
-  /** The nodes log these warnings too, but into their files. */
+  /** The nodes log most of these warnings too, but into their files. */
   async #warn(): Promise<void> {
     const app = await this.#checker.check(null);
     await this.#generate();
