@@ -57,7 +57,7 @@ function adviceOnType(type: string, { definitions }: DocumentNode, scalars: read
   return ` Properties are enums or ${[...propertyKinds, ...scalars].join(', ')}; associations lead to types with @entity.`;
 }
 
-const locationsInApps: ReadonlySet<string> = new Set(['OBJECT', 'FIELD_DEFINITION', 'ENUM_VALUE']);
+const locationsInApps: ReadonlySet<string> = new Set(['SCHEMA', 'OBJECT', 'FIELD_DEFINITION', 'ENUM_VALUE']);
 
 /** Lists the directives that an app can use. Empty for a known directive in the wrong location. */
 function adviceOnDirective(directive: string, { definitions }: DocumentNode): string {
