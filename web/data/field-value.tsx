@@ -24,6 +24,7 @@ interface FieldValueProps {
 /** The value of a property, as a page shows it. */
 export function FieldValue({ property, value, isProblem = false }: FieldValueProps): ReactNode {
   if (value === null || value === undefined) return property.isGuarded === true ? <Unreadable /> : none;
+  if (property.isList && Array.isArray(value) && value.length === 0) return none;
   if (isProblem)
     return (
       <span className="written problem" title={stringOrJson(value)}>
