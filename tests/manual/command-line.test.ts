@@ -93,9 +93,11 @@ describePage('docs/reference/command-line.md', (page) => {
     // `failed-deployments.test.ts` has servers for the rest.
     await machine.run('echo KEY: private >> secrets/app.env');
     await expect(example('deploy [--wait', { 'SERVER…': 'root@server' })).rejects.toThrow('No server was changed');
-    const schema = machine.read('instaface.graphql');
+    // Without accounts, a client needs no token.
+    const schema = machine.read('instaface.graphql').replace(/^(extend schema.*) @accounts/m, '$1');
+    machine.write('instaface.graphql', schema);
     machine.write('old.graphql', `${schema} type Draft @entity { text: String }`);
-    const peers = '--no-social --peers n1=127.0.0.1:4100,n2=127.0.0.1:4101';
+    const peers = '--peers n1=127.0.0.1:4100,n2=127.0.0.1:4101';
     machine.env['INSTAFACE_CLUSTER_SECRET_FILE'] = 'secrets/cluster-secret';
     const start = (nth: number, file: string) =>
       machine.start(`instaface node --id n${nth + 1} --port 400${nth} --peer-port 410${nth} --schema ${file} ${peers}`);

@@ -170,7 +170,8 @@ describePage('docs/operating.md', (page) => {
 describePage('docs/backups.md', (page) => {
   test('a deleted person is found, restored into a copy, and brought back', async () => {
     const machine = await newMachine();
-    await machine.up(`${page.take('mkdir archive').trim()} --nodes 1 --accounts`);
+    machine.write('instaface.graphql', 'extend schema @accounts');
+    await machine.up(`${page.take('mkdir archive').trim()} --nodes 1`);
     await machine.run('instaface backup monday.db');
     const password = 'password: "seven green kettles"';
     const { signUp } = await machine.data<{ signUp: { token: string } }>(

@@ -22,7 +22,9 @@ test('pages without tests have no examples', () => {
 });
 
 test('the scripts, test files and benchmarks that the manual names exist', () => {
-  const scripts = new Set(['ci', ...Object.keys(JSON.parse(read('package.json')).scripts)]);
+  // Those of a clone, and those that `init` gives an app.
+  const manifests = ['package.json', 'docs/starter-app/package-additions.json'];
+  const scripts = new Set(['ci', ...manifests.flatMap((file) => Object.keys(JSON.parse(read(file)).scripts))]);
   const tracked = execFileSync('git', ['ls-files', '*.test.ts', '*.test.tsx'], { cwd: root, encoding: 'utf8' });
   const benchmarks = spawnSync(process.execPath, ['tests/bench/run.ts'], { cwd: root, encoding: 'utf8' }).output.join(
     ' ',
