@@ -43,7 +43,7 @@ export async function tellOwner(input: { loan: string }, client: JobClient) {
 
 /** Every night at 3:00 UTC. */
 export const schedule = { forgetLoans: '0 3 * * *' };
-export async function forgetLoans(_: unknown, client: JobClient) {
+export async function forgetLoans(_: unknown, client: Pick<JobClient, 'mutate'>) {
   const where = { end: { lt: new Date(Date.now() - 365 * dayMs).toISOString() } };
   await client.mutate('mutation ($where: LoanFilter!) { deleteLoans(input: { where: $where }) { count } }', { where });
 }

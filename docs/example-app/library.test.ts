@@ -80,7 +80,7 @@ test('old loans are forgotten, and others are not', async (context) => {
   await borrow(bob, drill);
   const old = { tool: drill, borrower: bob.id, start: '2020-01-01T00:00:00Z', end: '2020-01-02T00:00:00Z' };
   await graph.mutate('mutation ($old: CreateLoanInput!) { createLoan(input: $old) { commit { index } } }', { old });
-  await forgetLoans(null, { key: '1', execute: (document, variables) => graph.mutate(document, variables) });
+  await forgetLoans(null, graph);
   const { loans } = await ada.query<{ loans: { totalCount: number } }>('{ loans { totalCount } }');
   assert.equal(loans.totalCount, 1);
 });

@@ -12,6 +12,7 @@ describePage('docs/example-app/README.md', (page) => {
     const graph = await machine.up(page.take('npm run graph'));
     await machine.run(page.take('seed.json'));
     expect(await machine.run(page.take('npm test'))).toMatch(/^ℹ pass [1-9][^]*^ℹ fail 0$/m);
+    expect(await machine.run(page.take('check --rules'))).toMatch(/^Tool +everybody +owner/m);
     // `npm test` has checked the types as Node finds them; bundlers look for them in another way.
     await machine.run('tsc --module esnext --moduleResolution bundler');
     await machine.start(page.take('npm start')).prints('localhost:5173');

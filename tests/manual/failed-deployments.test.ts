@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
-import { newStarterApp, prepareServerFiles, serversMissing, site, siteAddress, until } from './deployed-app.ts';
+import { edit, newStarterApp, prepareServerFiles, serversMissing, site, siteAddress, until } from './deployed-app.ts';
 import { root } from './examples.ts';
 import type { Machine, Terminal } from './machine.ts';
 import { namespaces, testMsMax } from './page.ts';
@@ -261,7 +261,9 @@ END`;
     test('the files and the package of 0.8.0 work before and after the new ones', async () => {
       const app = await newSite(async (machine) => {
         packFormerRelease(join(machine.folder, 'instaface-0.8.0.tgz'));
-        await machine.run('mv small-server /run/new-files');
+        await machine.run('mv small-server /run/new-files && cp instaface.graphql /run/new.graphql');
+        // In 0.8.0 the files of the server say this, and not the schema.
+        edit(machine, 'instaface.graphql', / @accounts @noSocial/, '');
         await useFormerFiles(machine);
         await machine.run('npm install ./instaface-0.8.0.tgz');
       });
@@ -284,11 +286,13 @@ END`;
       await machine.run(`echo 'export OTHER=${secret}' >> secrets/app.env`);
       await runs(version, command);
       expect(await server.run('journalctl --all')).not.toContain(`OTHER=${secret}`);
+      await machine.run('mv instaface.graphql /run/old.graphql && cp /run/new.graphql instaface.graphql');
       await machine.run(`sed -i '$d' secrets/app.env && mv small-server /run/old-files && npx instaface init`);
       prepareServerFiles(machine, localCertificate);
       expect(await machine.run('diff -r small-server /run/new-files')).toBe('');
       await runs(version);
 
+      await machine.run('mv /run/old.graphql instaface.graphql');
       await machine.run('rm -r small-server && mv /run/old-files small-server && npm install ./instaface-0.8.0.tgz');
       await runs('0.8.0');
       await server.powerOff();
