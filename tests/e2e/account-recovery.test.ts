@@ -88,7 +88,8 @@ describeWithService('a person without their password', findChromium(), (chromium
     const withProvider = `Sign in with ${new URL(openId.issuer).host}`;
     await forms.getByText(withProvider).click();
     await send('Connect', { Password: password });
-    await page.getByText('Your account is connected.').waitFor();
+    // If this fails, it shows what the page says instead.
+    await expect.poll(() => page.locator('body').innerText(), { timeout: 60_000 }).toContain('account is connected.');
     await openAccount('Ada');
     await send('Sign out');
     await openSignIn();
