@@ -20,6 +20,8 @@ const service = await privateRedis();
 const redisUrl = isMissing(service) ? '' : service.url;
 // A Redis given by its URL may have other users, so the tests neither kill it nor change its settings.
 const mayBreak = !isMissing(service) && service.kill !== null;
+/** A container has one. Without it, Redis would refuse clients from outside. */
+const usualPassword = decodeURIComponent(URL.parse(redisUrl)?.password ?? '');
 
 interface Opened extends OpenedConfig {
   readonly received: MemberAddress[];
@@ -304,11 +306,11 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
   it.runIf(mayBreak)('does not delay a start if the password is wrong', async () => {
     const redis = client();
     await redis.config('SET', 'requirepass', 'the password');
-    onTestFinished(() => void redis.config('SET', 'requirepass', '').catch(() => {}));
+    onTestFinished(() => void redis.config('SET', 'requirepass', usualPassword).catch(() => {}));
     const startMs = performance.now();
     expect(await codeOf(open('any', { id: 'n1', members: 'n1' }, { deadlineMs: 60_000 }))).toBe('REDIS_REFUSED');
     expect(performance.now() - startMs).toBeLessThan(5_000);
-    await redis.config('SET', 'requirepass', '');
+    await redis.config('SET', 'requirepass', usualPassword);
   });
 });
 
@@ -367,7 +369,7 @@ describeWithService('a node that has its data', service, ({ kill, restart }) => 
       await redis.client('PAUSE', 6_000);
       return async () => {};
     },
-    'wants a password': setting('requirepass', 'the password', ''),
+    'wants a password': setting('requirepass', 'the password', usualPassword),
     'is out of memory': setting('maxmemory', '1', '0'),
     'is read-only': async (redis) => {
       await redis.replicaof('127.0.0.1', 1);

@@ -4,6 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Files that take many minutes at full length, the longest first. */
 const longFiles = [
   'tests/product/product.test.ts',
+  'tests/manual/failed-deployments.test.ts',
   'tests/product/rules.test.ts',
   'tests/processes/product.test.ts',
   'tests/simulation/cluster/cluster-simulation.test.ts',
