@@ -131,7 +131,10 @@ export async function play(playing: Playing): Promise<void> {
     shrinkMs === 0 ? AbortSignal.abort() : AbortSignal.timeout(shrinkMs),
   );
   const ofFocus = focus ? `PRODUCT_FOCUS='${focus}' ` : '';
-  throw new Error(`${ofFocus}PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);
+  // A summary shows only the beginning of a message, and that of its cause.
+  throw new Error(`${ofFocus}PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`, {
+    cause: first.error,
+  });
 }
 
 /** Plays the steps at these positions of the run. Returns null if nothing is wrong. */
@@ -163,7 +166,7 @@ async function attempt({ seed, seen, setup: given }: Playing, positions: readonl
     return null;
   } catch (error) {
     const report = [inspect(setup), schemaOf(app), ...run.trace, ...run.site.errors, inspect(error, { depth: 0 })];
-    return { played, report: shortened(report.join('\n')) };
+    return { played, error, report: shortened(report.join('\n')) };
   } finally {
     run.forgetQueries();
     await run.site.close();

@@ -59,6 +59,8 @@ async function signInAndOut(run: Run, draws: Draws): Promise<void> {
     const who = { actor: { handle }, token: (await client.changePassword(password, `${password}!`)).token };
     run.passwords.set(person.tag, `${password}!`);
     run.endSessions(person.tag);
+    // The last answer is still right. But if the new token ends before it is accepted, that second refusal is final.
+    await waitFor('the live query to go on', () => client.untilShown(), waitMsMax);
     await check(who);
     if (draws.chance(0.5)) client.signOut();
     else deepStrictEqual((await run.ask(who, { query: 'mutation { signOutEverywhere }' })).errors, undefined);

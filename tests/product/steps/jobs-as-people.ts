@@ -62,8 +62,10 @@ async function inJob(run: Run, draws: Draws, requests: readonly PersonRequest[])
   const query = `mutation ($input: JSON) {
     create${builtInType(app, 'Job')}(input: { function: "actAsPeople", input: $input, at: "2020-01-01T00:00:00Z" }) { __typename }
   }`;
+  // The schema may have renamed `handle`, but the job knows it by that name.
+  const translated = requests.map(({ handle, ...request }) => ({ handle, ...site.translated(request) }));
   // Long texts do not fit into the input of a job.
-  writeFileSync(join(site.folder, `${name}.requests`), JSON.stringify(site.translated(requests)));
+  writeFileSync(join(site.folder, `${name}.requests`), JSON.stringify(translated));
   run.trace.push(`in a job: ${JSON.stringify(requests)}`);
   const created = await run.ask(run.operator(), { query, variables: { input: { name } } }, { isVerbatim: true });
   deepStrictEqual(codesOf(created), []);
