@@ -32,7 +32,7 @@ export async function startGroups(
     INSTAFACE_READ_DEADLINE_MS: '60000',
   };
   const schema = isUnique ? groupsSchema : groupsSchema.replace(/@unique\(.*\)/, '');
-  const graph = await start({ schema, social: false, data, env, port: 0 });
+  const graph = await start({ schema, accounts: false, data, env, port: 0 });
   await untilPreloaded(graph.url);
   return graph;
 }
