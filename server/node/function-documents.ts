@@ -39,14 +39,17 @@ const inConstant = new RegExp(String.raw`\bconst (?<name>\w+)\s*=\s*${literal}(?
 
 /** Returns a warning for each mistake, with its file and line. `folder`: the paths are relative to it. */
 export function mistakesInDocuments({ texts }: FunctionsCode, typeDefs: DocumentNode, folder: string): string[] {
+  const documents = Object.entries(texts).flatMap(([file, source]) =>
+    documentsIn(source).map((document) => ({ file, source, ...document })),
+  );
+  // `up` calls this after each change of the schema, and many apps have no document.
+  if (documents.length === 0) return [];
   const schema = buildASTSchema(typeDefs, { assumeValid: true });
-  return Object.entries(texts).flatMap(([file, source]) =>
-    documentsIn(source).flatMap(({ text, start }) =>
-      errorsOf(text, schema).map(({ message, positions }) => {
-        const line = source.slice(0, start + (positions?.[0] ?? 0)).split('\n').length;
-        return `${relative(folder, file)}:${line}: this operation will fail: ${message}`;
-      }),
-    ),
+  return documents.flatMap(({ file, source, text, start }) =>
+    errorsOf(text, schema).map(({ message, positions }) => {
+      const line = source.slice(0, start + (positions?.[0] ?? 0)).split('\n').length;
+      return `${relative(folder, file)}:${line}: this operation will fail: ${message}`;
+    }),
   );
 }
 

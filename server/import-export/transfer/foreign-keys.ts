@@ -74,8 +74,11 @@ export async function firstEmptyForeignKey(
 ): Promise<string | null> {
   if (!kinds.lacking.some(({ field }) => graph.foreignKeys.includes(field))) return null;
   const withEmptyCells = async function* (): AsyncGenerator<readonly EntityRecord[]> {
-    for await (const records of graph.records())
+    for await (const records of graph.records()) {
       yield records.flatMap((record) => (record?.kind === 'node' && record.emptyField !== undefined ? record : []));
+      // The associations come after all entities, from another reading of the file.
+      if (records.some(isAssociation)) return;
+    }
   };
   for await (const some of inRequests(withEmptyCells())) {
     const names = some.map(({ name }) => ({ kind: kinds.from, name }));
