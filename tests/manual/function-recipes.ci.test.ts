@@ -195,7 +195,8 @@ test('a search finds books by the present names of their authors', async () => {
     await operator.create('Author', { name: 'Ann' }),
     await operator.create('Author', { name: 'Boris' }),
   ];
-  await operator.batch(...Array.from({ length: 60 }, () => ({ createBook: { title: 'Tides', authors: [ann] } })));
+  const books = Array.from({ length: 20 }, () => ({ createBook: { title: 'Tides', authors: [ann] } }));
+  for (let nth = 0; nth < 3; nth++) await operator.batch(...books);
   const shared = await operator.create('Book', { title: 'Dunes', authors: [ann] });
   await operator.update('Book', { id: shared, authors: { connect: [bo] } });
   const found = async (text: string) =>
