@@ -292,6 +292,18 @@ export class Run {
     return client.sendPicture(file, options).finally(() => client.close());
   }
 
+  sendPrivateFile(
+    who: Sender,
+    file: Buffer<ArrayBuffer>,
+    {
+      urls = this.site.urls,
+      ...label
+    }: { readonly name: string; readonly type?: string; readonly urls?: readonly string[] },
+  ): Promise<string> {
+    const client = clientOf({ ...who, urls, atLeast: '0' });
+    return client.sendFile(file, { ...label, private: true }).finally(() => client.close());
+  }
+
   /** Queries hold ids and follow the schema, so they end with the cluster or the schema. */
   forgetQueries(): void {
     for (const watched of this.live.splice(0)) watched.stop();

@@ -12,7 +12,6 @@ import { codesOf, sorted, type Run, type Who } from '../run.ts';
 import { mutationRequest, queryRequest, typedOperation, type Request } from '../site/documents.ts';
 import { builtInType } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
-import { clientOf } from '../site/transports.ts';
 import { jobsIn } from './keyed-jobs.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -76,11 +75,8 @@ async function attachAs(run: Run, draws: Draws): Promise<void> {
     ...update,
     variables: { input: { id: site.translate(idOf(session.tag)), attachment } },
   });
-  const send = (who: Who): Promise<string> => {
-    const client = clientOf({ ...who, urls: site.urls, atLeast: '0' });
-    const file = Buffer.from(`<gpx>${draws.newTag()}</gpx>`);
-    return client.sendFile(file, { name: 'a.gpx', private: true }).finally(() => client.close());
-  };
+  const send = (who: Who): Promise<string> =>
+    run.sendPrivateFile(who, Buffer.from(`<gpx>${draws.newTag()}</gpx>`), { name: 'a.gpx' });
   await site.catchUp();
   const foreign = await send(run.as(String(other.values['handle'])));
   const inJobs = [await send(withSession), foreign].map((file) => ({ handle, ...attach(file) }));

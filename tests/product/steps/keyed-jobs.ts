@@ -9,7 +9,6 @@ import { idOf } from '../model/reads.ts';
 import { codesOf, itOf, type Run } from '../run.ts';
 import { builtInType, uncapitalized } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
-import { clientOf } from '../site/transports.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const keyedJobSteps = {
@@ -98,9 +97,7 @@ async function changeInJob(run: Run, draws: Draws): Promise<void> {
     await run.commit(graph);
   };
   const file = Buffer.from(Array.from({ length: draws.between(1, 3_500) }, () => draws.below(256)));
-  const client = clientOf({ ...site.operator, urls: site.urls, atLeast: '0' });
-  const label = { name: 'tour.gpx', type: 'application/gpx+xml', private: true };
-  await attach(await client.sendFile(file, label).finally(() => client.close()));
+  await attach(await run.sendPrivateFile(site.operator, file, { name: 'tour.gpx', type: 'application/gpx+xml' }));
 
   const [changes, name, job] = [drawChanges(draws), draws.newTag(), builtInType(app, 'Job')];
   const query = `{ it: node(id: "${id}") { ... on ${site.translate(app.person)} { attachment } } }`;

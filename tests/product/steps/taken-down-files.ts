@@ -6,7 +6,6 @@ import type { Draws } from '../draw/draws.ts';
 import { idOf, View } from '../model/reads.ts';
 import type { Run } from '../run.ts';
 import { waitMsMax } from '../site/site.ts';
-import { clientOf } from '../site/transports.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const takeDownSteps = { 'a file is taken down': { weight: 1, play: takeDown } } satisfies Steps;
@@ -30,10 +29,7 @@ async function takeDown(run: Run, draws: Draws): Promise<void> {
     );
   const file = Buffer.from(`<gpx>${person.tag}</gpx>`);
   const label = { name: `${draws.below(1e9)}.gpx`, type: 'application/gpx+xml' };
-  const send = (): Promise<string> => {
-    const client = clientOf({ ...site.operator, urls: site.urls, atLeast: '0' });
-    return client.sendFile(file, { ...label, private: true }).finally(() => client.close());
-  };
+  const send = (): Promise<string> => run.sendPrivateFile(site.operator, file, label);
   const stored = await send();
   const remove = (field: string) =>
     change(`mutation ($stored: String!) { ${field}(address: $stored) { index } }`, { stored });

@@ -4,7 +4,6 @@ import { randomBytes } from 'node:crypto';
 import type { Draws } from '../draw/draws.ts';
 import type { Run } from '../run.ts';
 import { unusedUploadBytesMax } from '../site/site.ts';
-import { clientOf } from '../site/transports.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const unusedUploadSteps = { 'a person leaves too many bytes unused': { weight: 1, play } } satisfies Steps;
@@ -15,10 +14,8 @@ async function play(run: Run, draws: Draws): Promise<void> {
   const sender = draws.among(people);
   const other = draws.among(people.filter((each) => each !== sender));
   if (!app.hasRules || sender === undefined || other === undefined) throw new NotApplicable();
-  const send = ({ values }: typeof sender, bytes: number, urls = site.urls): Promise<string> => {
-    const client = clientOf({ ...run.as(String(values['handle'])), urls, atLeast: '0' });
-    return client.sendFile(randomBytes(bytes), { name: 'a.gpx', private: true }).finally(() => client.close());
-  };
+  const send = ({ values }: typeof sender, bytes: number, urls = site.urls): Promise<string> =>
+    run.sendPrivateFile(run.as(String(values['handle'])), randomBytes(bytes), { name: 'a.gpx', urls });
   await site.catchUp();
   const query = `mutation { discardFile(address: "${await send(sender, unusedUploadBytesMax)}") { index } }`;
   for (const url of site.urls) await rejects(send(sender, 10, [url]), { reason: 'UNUSED_UPLOADS' });
