@@ -11,9 +11,9 @@ function digitsOf(written: string): string {
 }
 
 describe('whole numbers in JSON', () => {
-  test('are kept where a double is written as they were', () => {
+  test('are kept where a double is written as they were', async () => {
     const whole = fc.oneof(fc.bigInt({ min: -(2n ** 70n), max: 2n ** 70n }), fc.maxSafeInteger().map(BigInt));
-    fc.assert(
+    await fc.assert(
       fc.property(whole, (number) => {
         const written = digitsOf(JSON.stringify(JSON.parse(String(number))));
         expect(isKept(String(number))).toBe(written === String(number));

@@ -39,8 +39,8 @@ const step = fc.oneof(
   fc.record({ kind: fc.constant('replace' as const), ahead: fc.integer({ min: 1, max: 5 }), to: configuration }),
 );
 
-test('the configuration in force, its index, and the voters since an index equal those found by searching all entries', () => {
-  fc.assert(
+test('the configuration in force, its index, and the voters since an index equal those found by searching all entries', async () => {
+  await fc.assert(
     fc.property(configuration, fc.array(step, { maxLength: 40, size: 'max' }), (first, steps) => {
       const mark: SnapshotMark = { index: index(0), term: 0 as Term, configuration: first };
       const log = new Log(mark, []);

@@ -63,7 +63,17 @@ test('a message with an invalid entry is dropped', () => {
   expect(checkMessage({ ...append, entries: [entry, null] }, link)).toBeNull();
 });
 
-test('any other value is dropped without an error', () => {
+test('any other value is dropped without an error', async () => {
   expect(checkMessage({ ...envelope, kind: 'constructor' }, link)).toBeNull();
-  fc.assert(fc.property(fc.anything(), (anything) => checkMessage(anything, link) === null));
+  const text = fc.string();
+  const values = [
+    fc.boolean(),
+    fc.maxSafeInteger(),
+    fc.double(),
+    text,
+    fc.oneof(text, fc.constant(null), fc.constant(undefined)),
+  ];
+  // Without `size`, most inner lists and objects would be empty.
+  const nested = fc.anything({ key: text, values, maxKeys: 10, size: 'max' });
+  await fc.assert(fc.property(nested, (anything) => checkMessage(anything, link) === null));
 });

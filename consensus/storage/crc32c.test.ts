@@ -11,8 +11,8 @@ test('the published check values of CRC32C are computed correctly', () => {
   expect(crc32c(Uint8Array.from({ length: 32 }, (_, at) => at))).toBe(0x46dd794e);
 });
 
-test('the fast version equals a bit-by-bit version, for any range and when computed in parts', () => {
-  fc.assert(
+test('the fast version equals a bit-by-bit version, for any range and when computed in parts', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), fc.nat(200), fc.nat(200), (bytes, a, b) => {
       const [start, end] = [Math.min(a, b, bytes.length), Math.min(Math.max(a, b), bytes.length)];
       expect(crc32c(bytes, start, end)).toBe(bitwise(bytes.subarray(start, end)));

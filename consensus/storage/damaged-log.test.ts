@@ -190,8 +190,8 @@ test('a log truncated to its mark, whose older segment is already removed, is co
     expect(open(disk, 150).recovered).toEqual({ hardState, mark: mark(1), entries: [], tornBytes: 0 });
 });
 
-test('whatever was written, one flipped bit before the last record is repaired or reported, and never loses a vote', () => {
-  const streams = fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }));
+test('whatever was written, one flipped bit before the last record is repaired or reported, and never loses a vote', async () => {
+  const streams = fc.iterator(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { minLength: Infinity });
   const lives = fc.array(fc.array(writeSketch, { maxLength: 8 }), { minLength: 1, maxLength: 4 });
   const sizes = fc.constantFrom(150, 600, 100_000);
   const check = (
@@ -220,7 +220,7 @@ test('whatever was written, one flipped bit before the last record is repaired o
     expectNoSilentLoss(recovered, state);
     expect(open(disk, size).recovered).toEqual({ ...recovered, damages: undefined });
   };
-  fc.assert(
+  await fc.assert(
     fc.property(lives, sizes, streams, (sketches, size, random) => check(sketches, size, random)),
     { numRuns: scaled(600) },
   );

@@ -129,7 +129,7 @@ describe.each(machines)('on %s', (_name, machine) => {
   test('after any writes and restarts the log equals a plain array', async () => {
     const lives = fc.array(fc.array(writeSketch, { maxLength: 8 }), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(lives, fc.constantFrom(200, 1_000, 100_000), async (sketches, segmentBytesMax) => {
+      fc.property(lives, fc.constantFrom(200, 1_000, 100_000), async (sketches, segmentBytesMax) => {
         const disk = machine();
         let state: NaiveState = emptyLog;
         let sequence = 0;

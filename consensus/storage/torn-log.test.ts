@@ -204,7 +204,7 @@ test('no write is acknowledged between the write and the sync', () => {
   expect(done).toHaveBeenCalledOnce();
 });
 
-test('after any crashes, everything acknowledged is there, and the rest is a prefix of what was written', () => {
+test('after any crashes, everything acknowledged is there, and the rest is a prefix of what was written', async () => {
   const life = fc.record({
     sketches: fc.array(writeSketch, { maxLength: 12, size: 'max' }),
     steps: fc.nat(30),
@@ -212,11 +212,11 @@ test('after any crashes, everything acknowledged is there, and the rest is a pre
     syncFails: fc.boolean(),
     noSpaceIn: fc.subarray<DiskWork>(['append', 'sync', 'install']),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(life, { minLength: 1, maxLength: 6 }),
       fc.constantFrom(150, 600, 100_000),
-      fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
+      fc.iterator(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { minLength: Infinity }),
       (lives, segmentBytesMax, random) => {
         const disk = new SteppedDisk(() => random.next().value ?? 0);
         let possible: readonly NaiveState[] = [emptyLog];

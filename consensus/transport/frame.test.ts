@@ -33,14 +33,14 @@ function codeOf(act: () => unknown): string {
 }
 
 describe('frames', () => {
-  it('are read as they were written, however the stream is split into chunks', () => {
+  it('are read as they were written, however the stream is split into chunks', async () => {
     const frame = fc.record({
       kind: fc.constantFrom(...frameKinds),
       channel: fc.constantFrom(...channels),
       correlation: fc.integer({ min: 0, max: 2 ** 48 - 1 }),
       body: fc.uint8Array({ maxLength: 300, size: 'max' }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(frame, { maxLength: 12, size: 'max' }),
         fc.array(fc.integer({ min: 1, max: 97 })),

@@ -82,9 +82,9 @@ function run(seed: number, bytesMax: number): void {
   for (const [found, expected] of handedOut) assert(isDeepStrictEqual(found, expected), 'a value has changed');
 }
 
-test.each([50_000, 400_000, 100_000_000])('a cache of %i bytes returns each value as it was put', (bytesMax) => {
+test.each([50_000, 400_000, 100_000_000])('a cache of %i bytes returns each value as it was put', async (bytesMax) => {
   const property = fc.property(fc.integer(), (seed) => run(seed, bytesMax));
-  fc.assert(property, { numRuns: scaled(4), endOnFailure: true });
+  await fc.assert(property, { numRuns: scaled(4), endOnFailure: true });
 });
 
 const noticed = /freed|a value (has changed|is lost)|not in the index/;

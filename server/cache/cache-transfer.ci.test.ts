@@ -26,10 +26,11 @@ function keysOf({ entries }: History): readonly CacheKey[] {
     .flatMap((key): CacheKey[] => (key.kind === 'count' ? [key, { ...key, kind: 'list', length: 1_000 }] : [key]));
 }
 
-test('a copy that was made under writes is true and whole, and stays so', () => {
+test('a copy that was made under writes is true and whole, and stays so', async () => {
   const seen = { pages: 0, behind: 0, answered: 0 };
   const sketches = fc.array(commandSketch, { minLength: 30, maxLength: 80, size: 'max' });
-  const property = fc.property(sketches, fc.infiniteStream(fc.noBias(fc.nat(10_000))), (commands, picks) => {
+  const streams = fc.iterator(fc.noBias(fc.nat(10_000)), { minLength: Infinity });
+  const property = fc.property(sketches, streams, (commands, picks) => {
     const history = historyOf(commands);
     const [keys, last] = [keysOf(history), history.entries.length];
     const pick = (below: number): number => Number(picks.next().value) % below;
@@ -71,7 +72,7 @@ test('a copy that was made under writes is true and whole, and stays so', () => 
       }
     }
   });
-  fc.assert(property, { numRuns: scaled(200) });
+  await fc.assert(property, { numRuns: scaled(200) });
   if (isFullLength) for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(300);
 });
 

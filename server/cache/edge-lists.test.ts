@@ -41,7 +41,7 @@ const change = fc.record({
   kind: fc.constantFrom('put', 'put', 'put', 'put with properties', 'remove'),
 });
 
-test('a packed prefix is rolled forward as a plain one is', () => {
+test('a packed prefix is rolled forward as a plain one is', async () => {
   const edges = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 200 })), {
     selector: ([to]) => to,
     maxLength: 80,
@@ -74,10 +74,10 @@ test('a packed prefix is rolled forward as a plain one is', () => {
       (plain as { prefix: ListPrefix }).prefix.edges.find(({ to }) => to === 50) ?? null,
     );
   });
-  fc.assert(property, { numRuns: scaled(60) });
+  await fc.assert(property, { numRuns: scaled(60) });
 });
 
-test('every edge of a long list is found after each change', () => {
+test('every edge of a long list is found after each change', async () => {
   const step = fc.record({
     to: fc.integer({ min: 1, max: 200 }),
     kind: fc.constantFrom('append', 'insert', 'keep the time', 'remove', 'load another list'),
@@ -104,7 +104,7 @@ test('every edge of a long list is found after each change', () => {
       expect(ends.filter((end) => lists.edge(owner, list, end)?.time !== held.get(end))).toEqual([]);
     }
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a complete list that outgrows its bound drops its oldest edges and is complete no more', () => {
@@ -159,7 +159,7 @@ test('the empty list takes no memory', () => {
   expect([lists.bytes(list), lists.length(list), lists.head(owner, list, 5)]).toEqual([0, 0, []]);
 });
 
-test('lists that shrink to one edge and grow again stay apart, with shared and with own properties', () => {
+test('lists that shrink to one edge and grow again stay apart, with shared and with own properties', async () => {
   const step = fc.record({
     nth: fc.nat(5),
     to: fc.integer({ min: 1, max: 3 }),
@@ -179,10 +179,10 @@ test('lists that shrink to one edge and grow again stay apart, with shared and w
     }
     for (const { list, edges } of held.values()) expect(lists.head(owner, list, 5)).toEqual(edges);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test('all legal ends, times and versions come back, and a list is only as wide as its edges need', () => {
+test('all legal ends, times and versions come back, and a list is only as wide as its edges need', async () => {
   const around = (...bits: number[]) => bits.flatMap((each) => [2 ** each - 1, 2 ** each]);
   const drawn = fc.record({
     to: fc.oneof(fc.constantFrom(...around(31, 32, 42, 52), 2 ** 53 - 1), fc.integer({ min: 1, max: 2 ** 53 - 1 })),
@@ -209,7 +209,7 @@ test('all legal ends, times and versions come back, and a list is only as wide a
       lists.remove(list, each.to);
     }
   });
-  fc.assert(property, { numRuns: scaled(200) });
+  await fc.assert(property, { numRuns: scaled(200) });
 });
 
 test('a list with one vote takes less than 32 bytes, whatever edges of other types have', () => {

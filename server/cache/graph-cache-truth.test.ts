@@ -80,24 +80,25 @@ const nothingSeen: Seen = {
   covered: 0,
 };
 
-test('every cached value is what the log says, after every event', () => {
+test('every cached value is what the log says, after every event', async () => {
   const seen = { ...nothingSeen };
   const property = fc.property(scenario, ({ sketches, events, bytesMax, notedTo }) => {
     new Run(historyOf(sketches), { bytesMax, notedTo, fault: null }, seen).all(events);
   });
-  fc.assert(property, { numRuns: scaled(140) });
+  await fc.assert(property, { numRuns: scaled(140) });
   if (isFullLength) for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(100);
 });
 
-test.each(faults)('the checker notices: %s', (fault) => {
+test.each(faults)('the checker notices: %s', async (fault) => {
   const seen = { ...nothingSeen };
   const property = fc.property(scenario, ({ sketches, events }) => {
     const bytesMax = fault === 'evicted values count as absent' ? 600 : 1_000_000;
     new Run(historyOf(sketches), { bytesMax, notedTo: 0, fault }, seen).all(events);
   });
-  const result = fc.check(property, { numRuns: 50, endOnFailure: true });
-  expect(result.failed).toBe(true);
-  expect(String(result.errorInstance)).toMatch(/is cached as|was answered/);
+  await expect(fc.assert(property, { numRuns: 50, endOnFailure: true })).rejects.toHaveProperty(
+    'cause.message',
+    expect.stringMatching(/is cached as|was answered/),
+  );
 });
 
 class Run {
@@ -317,7 +318,7 @@ function keyOf(pick: number, history: History): CacheKey {
   }
 }
 
-test('what entries say that were only noted is answered when it is asked for', () => {
+test('what entries say that were only noted is answered when it is asked for', async () => {
   let recalled = 0;
   const sketches = fc.array(commandSketch, { minLength: 10, maxLength: 60, size: 'max' });
   const property = fc.property(
@@ -339,6 +340,6 @@ test('what entries say that were only noted is answered when it is asked for', (
       }
     },
   );
-  fc.assert(property, { numRuns: scaled(60) });
+  await fc.assert(property, { numRuns: scaled(60) });
   if (isFullLength) expect(recalled).toBeGreaterThan(1_000);
 });

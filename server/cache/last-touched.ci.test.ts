@@ -73,37 +73,37 @@ function idsOf(graph: ReplayedGraph | undefined, type: string): readonly number[
   return [...(graph?.entities.values() ?? [])].filter((entity) => entity.type === type).map(({ id }) => id);
 }
 
-test.each([64, 1_000, 1_000_000])('no change goes unnoticed, with a table of %i bytes', (bytesMax) => {
+test.each([64, 1_000, 1_000_000])('no change goes unnoticed, with a table of %i bytes', async (bytesMax) => {
   let changed = 0;
   const property = fc.property(histories, (history) => {
     const found = compare(history, { bytesMax });
     changed += found.changed;
     expect(found.missed).toBe(0);
   });
-  fc.assert(property, { numRuns: scaled(40) });
+  await fc.assert(property, { numRuns: scaled(40) });
   if (isFullLength) expect(changed).toBeGreaterThan(1_000);
 });
 
 test.each(['entity-put', 'entity-removed', 'key-put', 'association-put', 'association-removed', 'count-put'] as const)(
   'the comparison finds it if the dependencies of %s are forgotten',
-  (skip) => {
+  async (skip) => {
     let missed = 0;
     const property = fc.property(histories, (history) => {
       missed += compare(history, { bytesMax: 1_000_000, skip }).missed;
     });
-    fc.assert(property, { numRuns: 20 });
+    await fc.assert(property, { numRuns: 20 });
     expect(missed).toBeGreaterThan(0);
   },
 );
 
-test('a large table reports hardly anything that did not change', () => {
+test('a large table reports hardly anything that did not change', async () => {
   const sum = { same: 0, reported: 0 };
   const property = fc.property(histories, (history) => {
     const { same, reported } = compare(history, { bytesMax: 1_000_000 });
     sum.same += same;
     sum.reported += reported;
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
   // Some values were changed and changed back.
   expect(sum.reported / sum.same).toBeLessThan(0.05);
 });

@@ -86,7 +86,7 @@ test('an entity with a long text is not copied when it is read, and stays true a
   expect({ ...found }).toStrictEqual(long);
 });
 
-test('any entity comes back from its text, also when there are more sets of names than layouts', () => {
+test('any entity comes back from its text, also when there are more sets of names than layouts', async () => {
   const name = fc.oneof(fc.constantFrom('__proto__', 'constructor', '1', 'a', ']', '\n'), fc.string());
   const drawn = fc.record({
     type: fc.constantFrom('User', 'Status'),
@@ -94,7 +94,7 @@ test('any entity comes back from its text, also when there are more sets of name
     json: fc.dictionary(name, fc.jsonValue({ maxDepth: 1 }), { maxKeys: 4 }).map((each) => JSON.stringify(each)),
   });
   const entities = new PackedEntities();
-  const added = fc.sample(drawn, 2_000).map(({ json, ...rest }, id) => {
+  const added = (await fc.sample(drawn, { numRuns: 2_000 })).map(({ json, ...rest }, id) => {
     const entity = { ...person(id, JSON.parse(json) as Properties), ...rest };
     return { entity, position: entities.add(entity) };
   });

@@ -2,6 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { scaled } from '#consensus/collections/testing/scale.ts';
+import { nestedJson } from '#server/graph/testing/arbitrary-json.ts';
 import { PackedValues, packValues } from './packed-values.ts';
 
 function unpacked(values: readonly JsonValue[]): readonly JsonValue[] {
@@ -9,18 +10,18 @@ function unpacked(values: readonly JsonValue[]): readonly JsonValue[] {
   return values.map(() => packed.next());
 }
 
-test('any values come back as they do from JSON', () => {
+test('any values come back as they do from JSON', async () => {
   const anyText = fc.string({
     unit: fc.nat(0xffff).map((code) => String.fromCharCode(code)),
     maxLength: 200,
     size: 'max',
   });
-  const value = fc.oneof(fc.jsonValue(), anyText, fc.array(anyText), fc.maxSafeInteger());
+  const value = fc.oneof(nestedJson, anyText, fc.array(anyText), fc.maxSafeInteger());
   const property = fc.property(fc.array(value), (drawn) => {
     const values = JSON.parse(JSON.stringify(drawn)) as JsonValue[];
     expect(unpacked(values)).toStrictEqual(values);
   });
-  fc.assert(property, { numRuns: scaled(500) });
+  await fc.assert(property, { numRuns: scaled(500) });
 });
 
 test('numbers come back on both sides of each power of two', () => {

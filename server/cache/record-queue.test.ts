@@ -34,10 +34,10 @@ test('a long queue is sorted in short steps, and later records stay behind it', 
   ]);
 });
 
-test('no record is lost or doubled if the queue is used, cleared or sorted again during a sort', () => {
+test('no record is lost or doubled if the queue is used, cleared or sorted again during a sort', async () => {
   const action = fc.constantFrom('push', 'shift', 'step', 'sort', 'clear');
   const actions = fc.array(fc.tuple(action, fc.integer({ min: 1, max: 20_000 })), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(actions, (all) => {
       let next = 40_000;
       const queue = queueOf(next);

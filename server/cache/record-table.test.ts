@@ -12,7 +12,7 @@ const step = fc.record({
   second: id,
 });
 
-test('it finds what a Map would find, through every growth, removal and reuse', () => {
+test('it finds what a Map would find, through every growth, removal and reuse', async () => {
   const property = fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
     const table = new RecordTable(() => '');
     const model = new Map<string, number>();
@@ -35,7 +35,7 @@ test('it finds what a Map would find, through every growth, removal and reuse', 
       [...model.values()].sort((left, right) => left - right),
     );
   });
-  fc.assert(property, { numRuns: scaled(100) });
+  await fc.assert(property, { numRuns: scaled(100) });
 });
 
 test.each([0, 300_000])('the index is split into parts and loses no record, when %i are expected', (expected) => {

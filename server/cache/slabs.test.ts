@@ -14,7 +14,7 @@ function slabsWith(count: number) {
   return { handles, slabs, blockOf, owners: Array.from({ length: count }, () => handles.add()) };
 }
 
-test('each block keeps its words through every resize and free of any block', () => {
+test('each block keeps its words through every resize and free of any block', async () => {
   const words = fc.oneof(
     { weight: 20, arbitrary: fc.constantFrom(0, 1, 5, 70, 300) },
     { weight: 5, arbitrary: fc.nat(2_000) },
@@ -44,7 +44,7 @@ test('each block keeps its words through every resize and free of any block', ()
     for (const owner of owners) slabs.free(owner);
     expect(slabs.reservedBytes).toBe(0);
   });
-  fc.assert(property, { numRuns: scaled(100) });
+  await fc.assert(property, { numRuns: scaled(100) });
 });
 
 test('the pages take little more than the blocks, also when sizes shift and most blocks are freed', () => {

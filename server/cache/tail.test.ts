@@ -145,7 +145,7 @@ test('an emptied tail goes on after its new horizon', () => {
 
 // Goal: packing and indexes change no answer. Method: logs of random real commands, trimmed at random. Every question goes to the tail and
 // to a plain list of decoded entries.
-test('it answers as a plain list of decoded entries does', () => {
+test('it answers as a plain list of decoded entries does', async () => {
   const sketches = fc.array(commandSketch, { minLength: 10, maxLength: 80, size: 'max' });
   const horizons = fc.array(fc.nat(90), { maxLength: 4 });
   let compared = 0;
@@ -169,7 +169,7 @@ test('it answers as a plain list of decoded entries does', () => {
     }
     compared += compare({ tail, plain, history });
   });
-  fc.assert(property, { numRuns: scaled(60) });
+  await fc.assert(property, { numRuns: scaled(60) });
   if (isFullLength) expect(compared).toBeGreaterThan(1_000);
 });
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MultiMap } from './multi-map.ts';
 
-test('it holds what a map of sets holds, in the same order', () => {
+test('it holds what a map of sets holds, in the same order', async () => {
   const values = Array.from({ length: 14 }, (_, nth) => ({ nth }));
   const action = fc.oneof(
     { arbitrary: fc.constant('add'), weight: 30 },
@@ -10,7 +10,7 @@ test('it holds what a map of sets holds, in the same order', () => {
     fc.constant('take'),
   );
   const step = fc.tuple(action, fc.nat(1), fc.constantFrom(...values));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { size: 'large' }), (steps) => {
       const map = new MultiMap<number, object>();
       const sets = [new Set<object>(), new Set<object>()];

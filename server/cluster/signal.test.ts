@@ -145,7 +145,7 @@ test('a repeated wait is woken by its present topics alone, whatever it has wait
     news: fc.shuffledSubarray(all, { minLength: all.length }),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(round), async (rounds) => {
+    fc.property(fc.array(round), async (rounds) => {
       const signal = new Signal<string, string>(new ManualClock());
       const ended = new AbortController();
       for (const { earlier, topics, news } of rounds) {

@@ -48,8 +48,8 @@ const machinesFrom = (power: number) =>
     memoryBytes: fc.integer({ min: 100 * power, max: 4_000 }).map((each) => Math.floor(2 ** (each / 100))),
   });
 
-test('more cores or more memory never hold a smaller graph, or start fewer threads', () => {
-  fc.assert(
+test('more cores or more memory never hold a smaller graph, or start fewer threads', async () => {
+  await fc.assert(
     fc.property(machinesFrom(29), machinesFrom(29), (one, other) => {
       const cores = Math.max(one.cores, other.cores);
       const larger = planMemory({ cores, memoryBytes: Math.max(one.memoryBytes, other.memoryBytes) }, {});
@@ -61,8 +61,8 @@ test('more cores or more memory never hold a smaller graph, or start fewer threa
   );
 });
 
-test('from 4 GiB on, a graph of a third of the memory fits, with indexes of 44 % of its size', () => {
-  fc.assert(
+test('from 4 GiB on, a graph of a third of the memory fits, with indexes of 44 % of its size', async () => {
+  await fc.assert(
     fc.property(machinesFrom(32), (machine) => {
       const { values } = cacheParts(cacheBytesWith(planMemory(machine, {}), 0));
       expect(values * 0.9).toBeGreaterThan(machine.memoryBytes / 3);
@@ -77,8 +77,8 @@ test.each([512 * mebibyte, 1e9])('a node with %d bytes starts no gateway thread,
   expect(planMemory({ cores: 8, memoryBytes }, { gatewayThreads: 1 }).gatewayThreads).toBe(1);
 });
 
-test('from 1 GiB on, four cores get two threads, and full caches, requests and threads fit into the memory', () => {
-  fc.assert(
+test('from 1 GiB on, four cores get two threads, and full caches, requests and threads fit into the memory', async () => {
+  await fc.assert(
     fc.property(machinesFrom(30), fc.nat(), (machine, draw) => {
       const plan = planMemory(machine, {});
       const threads = draw % (plan.gatewayThreads + 1);

@@ -101,7 +101,7 @@ class ChangingGraph {
   }
 }
 
-test('an association stays whole while its declaration changes', () => {
+test('an association stays whole while its declaration changes', async () => {
   const phases = fc.array(fc.tuple(schemas, fc.array(steps, { maxLength: 20, size: 'max' })), {
     minLength: 1,
     maxLength: 4,
@@ -118,5 +118,5 @@ test('an association stays whole while its declaration changes', () => {
         if (present.has(id)) expect(changing.run(own, [remove(id)])).toBeNull();
     expect([present.size, changing.graph.associations.size]).toEqual([0, 0]);
   });
-  fc.assert(property, { numRuns: scaled(2_000) });
+  await fc.assert(property, { numRuns: scaled(2_000) });
 });

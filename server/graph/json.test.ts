@@ -2,14 +2,12 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { JsonValue } from './entity.ts';
 import { canonicalJson, isSmallJson, jsonBytes, jsonEqual, mergeProperties } from './json.ts';
+import { nestedJson } from './testing/arbitrary-json.ts';
 
-test('what passes for small JSON never has more bytes', () => {
+test('what passes for small JSON never has more bytes', async () => {
   const text = fc.string({ unit: fc.constantFrom('\u0000', 'a', '€', '😀', '"') });
-  const value = fc.oneof(
-    fc.jsonValue(),
-    fc.dictionary(text, fc.oneof(text, fc.double({ noNaN: true }), fc.array(text))),
-  );
-  fc.assert(
+  const value = fc.oneof(nestedJson, fc.dictionary(text, fc.oneof(text, fc.double({ noNaN: true }), fc.array(text))));
+  await fc.assert(
     fc.property(value, fc.nat(200), (given, bytesMax) => {
       const json = JSON.parse(JSON.stringify(given)) as JsonValue;
       if (isSmallJson(json, bytesMax)) expect(jsonBytes(json)).toBeLessThanOrEqual(bytesMax);
@@ -18,7 +16,7 @@ test('what passes for small JSON never has more bytes', () => {
   expect([isSmallJson({ text: 'hello' }, 100), isSmallJson({ text: 'x'.repeat(100) }, 100)]).toEqual([true, false]);
 });
 
-test('values are equal if their canonical forms are', () => {
+test('values are equal if their canonical forms are', async () => {
   const { json } = fc.letrec<{ json: JsonValue }>((tie) => ({
     json: fc.oneof(
       { maxDepth: 2 },
@@ -32,7 +30,7 @@ test('values are equal if their canonical forms are', () => {
       for (const right of [...values, JSON.parse(canonicalJson(left)) as JsonValue])
         expect(jsonEqual(left, right)).toBe(canonicalJson(left) === canonicalJson(right));
   });
-  fc.assert(agrees);
+  await fc.assert(agrees);
 });
 
 test('a merge removes nulls and the sign of zero, and takes any name as a member', () => {

@@ -6,20 +6,20 @@ import { timeMsMax, timeMsMin } from './limits.ts';
 
 const anyId = fc.maxSafeInteger().map((id) => Math.max(1, Math.abs(id)) as EntityId);
 
-test('an id comes back as it went out', () => {
+test('an id comes back as it went out', async () => {
   const property = fc.property(fc.stringMatching(/^[A-Za-z_]\w{0,30}$/), anyId, (type, id) => {
     expect(encodeGlobalId(type, id)).toBe(encodeText(`${type}:${id}`));
     expect(decodeGlobalId(encodeGlobalId(type, id))).toEqual({ type, id });
   });
-  fc.assert(property);
+  await fc.assert(property);
   expect(encodeGlobalId('User', 4096 as EntityId)).toBe('VXNlcjo0MDk2');
 });
 
-test('a cursor comes back as it went out', () => {
+test('a cursor comes back as it went out', async () => {
   const property = fc.property(fc.integer({ min: timeMsMin, max: timeMsMax }), anyId, (time, to) => {
     expect(decodeCursor(encodeCursor({ time, to }))).toEqual({ time, to });
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64url');
@@ -55,13 +55,13 @@ test.each(['', ...['1', '1:', ':1', '1:0', '-0:1', '01:1', '1.5:1', '99999999999
   },
 );
 
-test('a text is decoded only from the characters that encode it', () => {
+test('a text is decoded only from the characters that encode it', async () => {
   const characters = fc.string({
     unit: fc.constantFrom('A', 'Q', 'g', 'w', 'z', '0', '9', '-', '_', '+', '/', '=', ' ', 'é'),
     maxLength: 9,
   });
   const encodedText = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) }).map(encodeText);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(characters, encodedText), (text) => {
       const plain = Buffer.from(text, 'base64url').toString('latin1');
       if (encodeText(plain) === text) expect(decodeText(text, 'text')).toBe(plain);

@@ -188,7 +188,7 @@ const setting = (...pairs: Change['values']): Change => ({
 await describeEveryStore('an update', (databases) => {
   it('leaves the same rows as a full rewrite', async () => {
     const draws = [fc.array(term, { minLength: 2, maxLength: 5 }), fc.nat(4)] as const;
-    const compare = fc.asyncProperty(...draws, async (terms, renamedFrom) => {
+    const compare = fc.property(...draws, async (terms, renamedFrom) => {
       const [changed, rewritten, log] = [databases.freshUrl(), databases.freshUrl(), new Log()];
       for (const [nth, { transactions, schemaNumber, isHeld }] of terms.entries()) {
         const entries = transactions.map((changes) => changes.map((made) => log.append(made)));

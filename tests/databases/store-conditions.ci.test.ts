@@ -105,7 +105,8 @@ const ofPeople = fc.array(
 const time = fc.option(fc.nat({ max: 7 }), { freq: 3 });
 const inTime = fc.tuple(time, time).map(([since, until]): Condition => ({ kind: 'time', since, until }));
 const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions }>((tie) => ({
-  conditions: fc.array(tie('condition'), { maxLength: 3, depthIdentifier: 'conditions' }),
+  // Without `size`, most inner lists would be empty.
+  conditions: fc.array(tie('condition'), { maxLength: 3, size: 'max', depthIdentifier: 'conditions' }),
   condition: fc.oneof(
     { depthSize: 'small', depthIdentifier: 'conditions' },
     fc.tuple(operators, fc.constantFrom(...names)).map(([operator, value]) => is(name, operator, value)),
@@ -230,7 +231,7 @@ async function ask(store: GraphStore, query: StoreQuery): Promise<StoreResult | 
 await describeEveryPrivateStore('a store', (databases) => {
   it('answers queries like a scan of all entities', { timeout: 240_000 }, async () => {
     await fc.assert(
-      fc.asyncProperty(toolsMade, citiesMade, queries, async (made, citiesOfPeople, asked) => {
+      fc.property(toolsMade, citiesMade, queries, async (made, citiesOfPeople, asked) => {
         const { entities, graph, listOf, entry } = play(made, citiesOfPeople);
         const store = openStore(databases.freshUrl(), { timeoutMs: 10_000, log, indexes, searched });
         onTestFinished(() => store.close());
@@ -300,7 +301,7 @@ await describeEveryPrivateStore('a store', (databases) => {
     'answers queries about many entities in a long read, and in a short one either alike or not at all',
     { timeout: 240_000 },
     async () => {
-      const [drawn] = fc.sample(fc.tuple(toolsMade, citiesMade, queries), { seed, numRuns: 1 });
+      const [drawn] = await fc.sample(fc.tuple(toolsMade, citiesMade, queries), { seed, numRuns: 1 });
       const [kinds = [], citiesOfPeople = [], asked = []] = drawn ?? [];
       // More than the database checks one by one. Only the oldest ones are new, so a page of these is at the end of the list.
       const made = Array.from({ length: 6_000 }, (_, nth) => kinds[nth % kinds.length] ?? [])

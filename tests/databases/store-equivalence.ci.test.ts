@@ -28,7 +28,7 @@ await describeEveryStore('a store', (databases) => {
     const changes = fc.array(graphChange, { minLength: 1, maxLength: 60, size: 'max' });
     const cuts = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(changes, cuts, async (made, sizes) => {
+      fc.property(changes, cuts, async (made, sizes) => {
         const { entries, graph } = entriesOf(made);
         await withStore(databases.freshUrl(), async (store) => {
           await store.claim(claim);

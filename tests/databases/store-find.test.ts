@@ -142,7 +142,7 @@ await describeEveryStore('a search by words', (databases) => {
   it.each([false, true])('finds the same as a scan of all entities; of posts: %s', async (ofPosts) => {
     const searched = [{ type: 'Photo', properties, ofPosts }];
     await fc.assert(
-      fc.asyncProperty(photos, queries, fc.nat(40), async (made, asked, cut) => {
+      fc.property(photos, queries, fc.nat(40), async (made, asked, cut) => {
         const entities = made.map(entityOf);
         const entries = entities.map((entity, nth) => {
           const effect: Effect = { kind: 'entity-put', created: true, entity };

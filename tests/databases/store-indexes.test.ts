@@ -217,46 +217,40 @@ await describeEveryStore('the indexes of a store', (databases) => {
   it('give the same answers as a scan of all entities', async () => {
     const changes = fc.array(change, { minLength: 1, maxLength: 40, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(
-        changes,
-        queries,
-        fc.integer({ min: 0, max: 40 }),
-        fc.boolean(),
-        async (made, asked, cut, had) => {
-          const { graph, entries } = play(made);
-          const url = databases.freshUrl();
-          const open = async (options: object): Promise<GraphStore> => {
-            const store = openStore(url, { timeoutMs: 60_000, log, ...options });
-            onTestFinished(() => store.close());
-            await store.open();
-            return store;
-          };
-          // The first entries are written by a node without indexes in its schema, or by one of the release that had no separate orders.
-          const older = await open(
-            had ? { indexes: indexes.filter(({ property, form }) => form.key === property.name) } : {},
-          );
-          await older.claim(claimOf(1));
-          const before = entries.slice(0, cut);
-          if (before.length > 0) await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: before });
-          await older.close();
-          const store = await open({ indexes });
-          await store.claim(claimOf(2));
-          const rest = entries.slice(cut);
-          if (rest.length > 0)
-            await store.materialize({ ...claimOf(2), after: before.length as LogIndex, entries: rest });
-          const probes = known.map(([property]): IndexedQuery => {
-            const order = { ...property, isDescending: true };
-            const within = property.isOfAssociation === true ? owner : null;
-            return { kind: 'indexed', type: 'Photo', within, where: [], order, after: null, length: 1 };
-          });
-          await waitFor('the indexes to be complete', async () => {
-            const { results } = await store.read({ keys: [], queries: probes, mutations: [] });
-            return results.every(({ kind }) => kind === 'ids');
-          });
-          for (const wanted of asked) await check(store, graph, wanted);
-          await store.close();
-        },
-      ),
+      fc.property(changes, queries, fc.integer({ min: 0, max: 40 }), fc.boolean(), async (made, asked, cut, had) => {
+        const { graph, entries } = play(made);
+        const url = databases.freshUrl();
+        const open = async (options: object): Promise<GraphStore> => {
+          const store = openStore(url, { timeoutMs: 60_000, log, ...options });
+          onTestFinished(() => store.close());
+          await store.open();
+          return store;
+        };
+        // The first entries are written by a node without indexes in its schema, or by one of the release that had no separate orders.
+        const older = await open(
+          had ? { indexes: indexes.filter(({ property, form }) => form.key === property.name) } : {},
+        );
+        await older.claim(claimOf(1));
+        const before = entries.slice(0, cut);
+        if (before.length > 0) await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: before });
+        await older.close();
+        const store = await open({ indexes });
+        await store.claim(claimOf(2));
+        const rest = entries.slice(cut);
+        if (rest.length > 0)
+          await store.materialize({ ...claimOf(2), after: before.length as LogIndex, entries: rest });
+        const probes = known.map(([property]): IndexedQuery => {
+          const order = { ...property, isDescending: true };
+          const within = property.isOfAssociation === true ? owner : null;
+          return { kind: 'indexed', type: 'Photo', within, where: [], order, after: null, length: 1 };
+        });
+        await waitFor('the indexes to be complete', async () => {
+          const { results } = await store.read({ keys: [], queries: probes, mutations: [] });
+          return results.every(({ kind }) => kind === 'ids');
+        });
+        for (const wanted of asked) await check(store, graph, wanted);
+        await store.close();
+      }),
       // Failing examples are not reduced. That would take minutes, since each example creates a database.
       { numRuns: scaled(4), seed, endOnFailure: true },
     );

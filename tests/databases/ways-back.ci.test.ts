@@ -87,7 +87,7 @@ function meets(edges: readonly Association[], id: EntityId, where: Conditions, t
   });
 }
 
-it('a scan finds what a walk through all entries does', () => {
+it('a scan finds what a walk through all entries does', async () => {
   const property = fc.property(graphs, questions, fc.boolean(), (edges, asked, isFrozen) => {
     const listOf = (from: EntityId, name: string) => edges.filter((edge) => edge.from === from && edge.type === name);
     const graph: ScannedGraph = {
@@ -104,12 +104,12 @@ it('a scan finds what a walk through all entries does', () => {
     for (const where of asked)
       expect(ids.map((id) => scan.holdsFor(id, where))).toEqual(ids.map((id) => meets(edges, id, where)));
   });
-  fc.assert(property, { numRuns: scaled(100), seed, endOnFailure: true });
+  await fc.assert(property, { numRuns: scaled(100), seed, endOnFailure: true });
 });
 
 await describeEveryPrivateStore('a store', (databases) => {
   it('finds what a walk through all entries does', { timeout: 240_000 }, async () => {
-    const property = fc.asyncProperty(graphs, questions, async (edges, asked) => {
+    const property = fc.property(graphs, questions, async (edges, asked) => {
       const log = { info: () => undefined, warn: () => undefined };
       const store = openStore(databases.freshUrl(), { timeoutMs: 30_000, log });
       onTestFinished(() => store.close());

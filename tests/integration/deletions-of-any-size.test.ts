@@ -113,7 +113,7 @@ async function play(history: History, control: ReturnType<typeof slowDeletions>)
 test('a history gives the same answers, exports and jobs whether its deletions are small or large', async () => {
   countOnlyProcessorTime();
   onTestFinished(() => void vi.restoreAllMocks());
-  const property = fc.asyncProperty(anyHistory, async (history) => {
+  const property = fc.property(anyHistory, async (history) => {
     vi.restoreAllMocks();
     const small = await play(history, newControl());
     expect(await play(history, slowDeletions())).toEqual(small);

@@ -149,11 +149,7 @@ test('a damaged or oversized file gets a clear error', async () => {
   const file = await photo('bad');
   const huge = Buffer.from(file);
   // The height and width in the header of the frame.
-  huge.fill(
-    0x30,
-    huge.lastIndexOf('ffc00011', undefined, 'hex') + 5,
-    huge.lastIndexOf('ffc00011', undefined, 'hex') + 9,
-  );
+  huge.fill(0x30, huge.lastIndexOf('ffc00011', 'hex') + 5, huge.lastIndexOf('ffc00011', 'hex') + 9);
   await expect(send(huge)).rejects.toThrow('12336 × 12336 pixels');
   await expect(send(Buffer.from(file).fill(0, 3))).rejects.toThrow('damaged');
   await expect(send(Buffer.alloc(5_000_000))).rejects.toThrow('no picture');

@@ -56,9 +56,9 @@ async function replacePosts(graph: Graph, posts: readonly object[]): Promise<voi
 }
 
 async function storedPosts(graph: Graph): Promise<ReadonlyMap<string, unknown>> {
-  const { posts } = (await graph.query('{ posts(first: 100) { nodes { slug properties } } }')) as {
+  const { posts } = await graph.query<{
     posts: { nodes: { slug: string; properties: unknown }[] };
-  };
+  }>('{ posts(first: 100) { nodes { slug properties } } }');
   return new Map(posts.nodes.map(({ slug, properties }) => [slug, JSON.parse(JSON.stringify(properties))]));
 }
 
@@ -82,7 +82,7 @@ test('any values of declared properties come back', async () => {
   onTestFinished(() => graph.stop());
   const posts = fc.uniqueArray(post, { selector: ({ slug }) => slug, minLength: 1, maxLength: 40, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(posts, async (drawn) => {
+    fc.property(posts, async (drawn) => {
       await replacePosts(graph, drawn);
       await expectSameAfterImport(graph);
     }),

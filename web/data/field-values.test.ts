@@ -20,8 +20,8 @@ describe('a value in a form', () => {
     expect(readField(of, writeField(of, value))).toEqual({ value });
   });
 
-  it('survives as any text with letters, and any time', () => {
-    assert(
+  it('survives as any text with letters, and any time', async () => {
+    await assert(
       forAll(string({ unit: 'grapheme', minLength: 1 }), (text) => {
         pre(text.trim() !== '');
         expect(readField(property('name', 'String'), writeField(property('name', 'String'), text))).toEqual({
@@ -30,7 +30,7 @@ describe('a value in a form', () => {
       }),
     );
     const at = property('at', 'DateTime');
-    assert(
+    await assert(
       forAll(date({ min: new Date('1900-01-01'), max: new Date('2100-01-01'), noInvalidDate: true }), (time) => {
         expect(readField(at, writeField(at, time.toISOString()))).toEqual({ value: time.toISOString() });
       }),

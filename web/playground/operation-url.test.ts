@@ -7,7 +7,7 @@ import { packText, unpackText } from './operation-url.ts';
 
 test('any text comes back, and needs no escape in an address', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit: 'grapheme', maxLength: 2_000 }), async (text) => {
+    fc.property(fc.string({ unit: 'grapheme', maxLength: 2_000 }), async (text) => {
       const packed = await packText(text);
       expect(packed).toMatch(/^[\w-]+$/);
       expect(await unpackText(packed)).toBe(text);

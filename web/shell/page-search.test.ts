@@ -35,8 +35,8 @@ const personSearch = fc
     return { view, ...at, ...(view === 'graph' ? ego : {}) };
   });
 
-it('holds all of a page of the cluster', () => {
-  fc.assert(
+it('holds all of a page of the cluster', async () => {
+  await fc.assert(
     fc.property(clusterSearch, (search) => {
       expect(clusterSearchOf(defaultParseSearch(defaultStringifySearch(search)))).toEqual(search);
     }),
@@ -44,8 +44,8 @@ it('holds all of a page of the cluster', () => {
   );
 });
 
-it('holds all of a page of a person', () => {
-  fc.assert(
+it('holds all of a page of a person', async () => {
+  await fc.assert(
     fc.property(personSearch, (search) => {
       expect(personSearchOf(defaultParseSearch(defaultStringifySearch(search)))).toEqual(search);
     }),

@@ -7,8 +7,8 @@ import { decodeConfiguration, encodeConfiguration, isSingleServerChange, parseCo
 const ids = fc.uniqueArray(fc.string({ minLength: 1, unit: 'binary' }), { minLength: 1, maxLength: 8 });
 
 describe('configurations as bytes', () => {
-  test('any node names survive a round trip, and every byte is ASCII', () => {
-    fc.assert(
+  test('any node names survive a round trip, and every byte is ASCII', async () => {
+    await fc.assert(
       fc.property(ids, fc.nat(8), (names, cut) => {
         const voterCount = Math.max(1, Math.min(cut, names.length));
         const configuration = {
@@ -49,12 +49,12 @@ describe('configurations as bytes', () => {
     expect(() => decodeConfiguration(bytesOf(text))).toThrow(AssertionFailed);
   });
 
-  test('after a single-server change, old and new majorities always overlap', () => {
+  test('after a single-server change, old and new majorities always overlap', async () => {
     const sets = fc.uniqueArray(
       fc.integer({ min: 1, max: 6 }).map((id) => nodeId(`n${id}`)),
       { minLength: 1, maxLength: 5 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(sets, sets, (from, to) => {
         if (!isSingleServerChange({ voters: from, learners: [] }, { voters: to, learners: [] })) return;
         const all = new Set([...from, ...to]).size;

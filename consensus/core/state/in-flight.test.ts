@@ -54,12 +54,12 @@ const steps = fc.array(
 );
 
 describe('the window of appends in flight', () => {
-  test('always agrees with the naive version, whatever is sent and answered', () => {
+  test('always agrees with the naive version, whatever is sent and answered', async () => {
     const limits = fc.record({
       messagesMax: fc.integer({ min: 1, max: 9 }),
       bytesMax: fc.integer({ min: 1, max: 200 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(limits, steps, (options, drawn) => {
         const window = new InFlight(options);
         const naive = new NaiveWindow(options);

@@ -25,7 +25,7 @@ function branch(first: number, steps: readonly number[]): readonly number[] {
 }
 
 describe('the leader’s view of a peer', () => {
-  test('matchIndex never decreases, and nextIndex follows the last entry sent, whatever arrives in whatever order', () => {
+  test('matchIndex never decreases, and nextIndex follows the last entry sent, whatever arrives in whatever order', async () => {
     const event = fc.oneof(
       fc.record({ kind: fc.constant('send' as const), entries: fc.nat(4) }),
       fc.record({ kind: fc.constant('answer' as const), at: fc.nat(30) }),
@@ -33,7 +33,7 @@ describe('the leader’s view of a peer', () => {
       fc.record({ kind: fc.constant('disconnect' as const) }),
       fc.record({ kind: fc.constant('snapshot' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 20 }), fc.array(event, { maxLength: 80, size: 'max' }), (first, events) => {
         const peer = progress(first);
         let match = 0;
@@ -69,9 +69,9 @@ describe('the leader’s view of a peer', () => {
     );
   });
 
-  test('the search ends at the last common entry, after at most one round per term that only one log has', () => {
+  test('the search ends at the last common entry, after at most one round per term that only one log has', async () => {
     const steps = fc.array(fc.integer({ min: 0, max: 1 }), { maxLength: 30, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, steps, steps, (common, ours, theirs) => {
         const shared = branch(2, common);
         const last = shared.at(-1) ?? 2;

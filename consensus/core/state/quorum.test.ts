@@ -22,11 +22,11 @@ describe('quorum arithmetic', () => {
     for (let count = 1; count < 100; count++) expect(majorityOf(count) * 2).toBeGreaterThan(count);
   });
 
-  test('the value reached by a majority equals the naive count', () => {
+  test('the value reached by a majority equals the naive count', async () => {
     const cases = voters.chain((ids) =>
       fc.tuple(fc.constant(ids), fc.array(fc.nat(20), { minLength: ids.length, maxLength: ids.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([ids, values]) => {
         const reached = new Map(ids.map((id, position) => [id, values[position] ?? 0]));
         expect(quorumReached(ids, (id) => reached.get(id) ?? 0)).toBe(naiveQuorum(values));
@@ -34,9 +34,9 @@ describe('quorum arithmetic', () => {
     );
   });
 
-  test('an election is won, lost or open exactly like the naive count, and ignores nodes that are not voters', () => {
+  test('an election is won, lost or open exactly like the naive count, and ignores nodes that are not voters', async () => {
     const answers = fc.dictionary(fc.integer({ min: 1, max: 45 }).map(String), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(voters, answers, (ids, drawn) => {
         const votes = new Map(Object.entries(drawn).map(([id, vote]) => [nodeId(`n${id}`), vote]));
         const granted = ids.filter((id) => votes.get(id) === true).length;

@@ -16,9 +16,9 @@ function configurationEntry(at: number, term: number, configuration: Configurati
 }
 
 describe('the log in memory', () => {
-  test('`lastAtMostTerm` equals a linear search from the end, also after compaction', () => {
+  test('`lastAtMostTerm` equals a linear search from the end, also after compaction', async () => {
     const cases = fc.tuple(fc.array(fc.nat(4), { maxLength: 12, size: 'max' }), fc.nat(14), fc.nat(9), fc.nat(12));
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([steps, at, term, compacted]) => {
         let last = 1;
         const log = new Log(start, logOf(...steps.map((step) => (last += step === 0 ? 1 : 0))));

@@ -131,7 +131,7 @@ test.each(['0', '1'])(
         if (kind !== 'addAll' && rows.count(range) !== before.length) expect(noted.isDisjointFrom(touched)).toBe(false);
       }
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   },
 );
 

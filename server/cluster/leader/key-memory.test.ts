@@ -184,8 +184,8 @@ function run(steps: readonly Step[], check: (became: Became, command: Command, p
 }
 
 describe('a command', () => {
-  test('takes effect once in the lifetime of its key, whatever clocks say', () => {
-    fc.assert(
+  test('takes effect once in the lifetime of its key, whatever clocks say', async () => {
+    await fc.assert(
       fc.property(stepsWith(9 * day), (steps) => {
         run(steps, (became, { doneAtMs }, passedMs) => {
           if (doneAtMs !== null && passedMs - doneAtMs < day) expect(became).toBe('replayed');
@@ -195,8 +195,8 @@ describe('a command', () => {
     );
   });
 
-  test('is never refused at first, and never done again by a UUIDv7 that is long expired, where clocks are hours off', () => {
-    fc.assert(
+  test('is never refused at first, and never done again by a UUIDv7 that is long expired, where clocks are hours off', async () => {
+    await fc.assert(
       fc.property(stepsWith(8 * hour), (steps) => {
         run(steps, (became, { doneAtMs, key }, passedMs) => {
           if (doneAtMs === null) expect(became).toBe('done');

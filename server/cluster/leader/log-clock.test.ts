@@ -100,8 +100,8 @@ function take(cluster: Cluster, taken: typeof step extends fc.Arbitrary<infer St
 }
 
 describe('log time', () => {
-  test('never goes back, and makes no key forgettable before its lifetime, whatever clocks say', () => {
-    fc.assert(
+  test('never goes back, and makes no key forgettable before its lifetime, whatever clocks say', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 200, size: 'max' }), (steps) => {
         const cluster = new Cluster();
         for (const taken of steps) {

@@ -13,8 +13,8 @@ const entries = array(
 );
 
 describe('the recent keys', () => {
-  test('have every key of every entry dated after their oldest time', () => {
-    assertProperty(
+  test('have every key of every entry dated after their oldest time', async () => {
+    await assertProperty(
       property(entries, (log) => {
         const recent = new RecentKeys(keysMax, { seesAll: true });
         const times = new Map<string, number>();

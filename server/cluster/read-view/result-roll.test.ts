@@ -37,8 +37,8 @@ const change = fc.oneof(
   fc.record({ kind: fc.constant('remove' as const), to }),
 );
 
-test('a page that is rolled forward is the beginning of what a later read gives', () => {
-  fc.assert(
+test('a page that is rolled forward is the beginning of what a later read gives', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fc.tuple(to, time), { selector: ([id]) => id, maxLength: 8 }),
       fc.array(change, { maxLength: 8 }),
@@ -83,10 +83,10 @@ const entity = (id: number, type: string) => ({
 });
 const type = fc.constantFrom('User', 'Status');
 
-test('all entities of a type that are rolled forward are what a later read gives, or are asked for again', () => {
+test('all entities of a type that are rolled forward are what a later read gives, or are asked for again', async () => {
   let again = 0;
   const runs = scaled(3_000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(type, { maxLength: 6 }),
       fc.array(fc.oneof(type, fc.nat(9)), { maxLength: 6 }),

@@ -207,8 +207,8 @@ function event(incarnation: string, sequence: number, reason = ''): ClusterEvent
 /** A source goes on, is restarted, or some of its events are lost on the way. */
 const step = fc.constantFrom('next', 'next', 'next', 'restart', 'lost');
 
-test('holds the newest events without a hole, and finds every position that it remembers', () => {
-  fc.assert(
+test('holds the newest events without a hole, and finds every position that it remembers', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), fc.integer({ min: 1, max: 12 }), (steps, eventsMax) => {
       const ring = new EventRing({ eventsMax, bytesMax: 1_000_000 });
       let kept: ClusterEvent[] = [];

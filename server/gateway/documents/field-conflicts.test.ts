@@ -36,7 +36,7 @@ const { selections } = fc.letrec<{ selections: string; selection: string }>((tie
   ),
 }));
 
-it('accepts the same documents as the rule of graphql-js', () => {
+it('accepts the same documents as the rule of graphql-js', async () => {
   const results = { accepted: 0, refused: 0 };
   const agrees = fc.property(selections, selections, (own, shared) => {
     const document = parse(`{ pet ${own} pet { ...f friend { ...f } } } fragment f on Pet ${shared}`);
@@ -45,7 +45,7 @@ it('accepts the same documents as the rule of graphql-js', () => {
     results[isValid ? 'accepted' : 'refused'] += 1;
     expect(fieldConflicts(schema, document, 50).length === 0).toBe(isValid);
   });
-  fc.assert(agrees, { numRuns: scaled(1_000) });
+  await fc.assert(agrees, { numRuns: scaled(1_000) });
   if (isFullLength) expect(Math.min(results.accepted, results.refused)).toBeGreaterThan(50);
 });
 

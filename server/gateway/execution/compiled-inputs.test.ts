@@ -62,7 +62,7 @@ function valueOf(type: GraphQLInputType, depth = 0): fc.Arbitrary<unknown> {
   return fc.oneof(wrong, { arbitrary: known, weight: 20 }, { arbitrary: unknown, weight: 1 });
 }
 
-test('variables of every type are read as by graphql-js', () => {
+test('variables of every type are read as by graphql-js', async () => {
   let valid = 0;
   for (const type of Object.values(schema.getTypeMap())) {
     if (!isInputType(type)) continue;
@@ -76,17 +76,17 @@ test('variables of every type are read as by graphql-js', () => {
         { requiredKeys: [] },
       );
       const property = fc.property(inputs, (given) => {
-        const { coerced } = getVariableValues(schema, variableDefinitions, given);
+        const coerced = getVariableValues(schema, variableDefinitions, given).variableValues?.coerced;
         expect(read(given).coerced).toEqual(coerced);
         if (coerced !== undefined) valid += 1;
       });
-      fc.assert(property, { numRuns: scaled(30) });
+      await fc.assert(property, { numRuns: scaled(30) });
     }
   }
   if (isFullLength) expect(valid).toBeGreaterThan(1_000);
 });
 
-test('arguments of every root field are made from variables as by graphql-js', () => {
+test('arguments of every root field are made from variables as by graphql-js', async () => {
   for (const root of [schema.getQueryType(), schema.getMutationType()]) {
     for (const field of Object.values(root?.getFields() ?? {})) {
       if (field.args.length === 0) continue;
@@ -104,16 +104,16 @@ test('arguments of every root field are made from variables as by graphql-js', (
           const { definitions } = parse(`{ ${field.name}(${list.join(', ')}) }`);
           const node = (definitions[0] as OperationDefinitionNode).selectionSet.selections[0] as FieldNode;
           expect(resultOf(() => compileArguments(field, node)(given))).toEqual(
-            resultOf(() => getArgumentValues(field, node, given)),
+            resultOf(() => getArgumentValues(field, node, { coerced: given, sources: {} })),
           );
         },
       );
-      fc.assert(property, { numRuns: scaled(30) });
+      await fc.assert(property, { numRuns: scaled(30) });
     }
   }
 });
 
-test('input objects that are written in the document are read as by graphql-js', () => {
+test('input objects that are written in the document are read as by graphql-js', async () => {
   let compared = 0;
   for (const field of Object.values(schema.getMutationType()?.getFields() ?? {})) {
     const type = getNamedType(field.args[0]?.type);
@@ -125,11 +125,11 @@ test('input objects that are written in the document are read as by graphql-js',
       const { definitions } = parse(`{ ${field.name}(${field.args[0]?.name}: { ${members.join(', ')} }) }`);
       const node = (definitions[0] as OperationDefinitionNode).selectionSet.selections[0] as FieldNode;
       expect(resultOf(() => compileArguments(field, node)(given))).toEqual(
-        resultOf(() => getArgumentValues(field, node, given)),
+        resultOf(() => getArgumentValues(field, node, { coerced: given, sources: {} })),
       );
       compared += 1;
     });
-    fc.assert(property, { numRuns: scaled(30) });
+    await fc.assert(property, { numRuns: scaled(30) });
   }
   if (isFullLength) expect(compared).toBeGreaterThan(300);
 });
@@ -146,7 +146,7 @@ test('lists and constants that are written in the document are read as by graphq
       const { definitions } = parse(`{ field(items: ${written}, first: 0) }`);
       const node = (definitions[0] as OperationDefinitionNode).selectionSet.selections[0] as FieldNode;
       expect(resultOf(() => compileArguments(field, node)(given))).toEqual(
-        resultOf(() => getArgumentValues(field, node, given)),
+        resultOf(() => getArgumentValues(field, node, { coerced: given, sources: {} })),
       );
     }
 });

@@ -2,7 +2,7 @@
  * Goal: an answer in parts equals the answer in one piece, at one log index. Method: random queries with deferred fragments, whose parts
  * are merged again; and changes of the graph between the parts.
  */
-import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
+import { assert, iterator, nat, property } from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
@@ -74,7 +74,7 @@ async function whole(query: string, variables: Json = {}): Promise<unknown> {
 test('random queries in parts are the answer in one piece', async () => {
   let deferred = 0;
   await assert(
-    asyncProperty(infiniteStream(nat()), async (numbers) => {
+    property(iterator(nat(), { minLength: Infinity }), async (numbers) => {
       const draw = (max: number): number => Number(numbers.next().value) % max;
       const directives = (): string => ['', '@defer', '@defer(label: "x")', '@defer(if: false)'][draw(4)] ?? '';
       const type = schema.getType('User');

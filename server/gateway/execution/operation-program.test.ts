@@ -1,7 +1,13 @@
 /** Goal: a program gives the same answer as graphql-js, errors included. Method: operations over a small graph, executed both ways. */
 import { setImmediate } from 'node:timers/promises';
-import { assert, asyncProperty, constantFrom, infiniteStream, nat } from 'fast-check';
-import { execute, getIntrospectionQuery, getOperationAST, OperationTypeNode, parse } from 'graphql';
+import { assert, constantFrom, iterator, nat, property } from 'fast-check';
+import {
+  experimentalExecuteIncrementally,
+  getIntrospectionQuery,
+  getOperationAST,
+  OperationTypeNode,
+  parse,
+} from 'graphql';
 import type { ExecutionResult, OperationDefinitionNode } from 'graphql';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -65,7 +71,9 @@ async function bothWays(text: string, variableValues: Readonly<Record<string, un
     return started.run();
   };
   const fast = await answer();
-  const slow = await execute({ schema, document, contextValue: newContext(), variableValues });
+  // `execute` refuses a schema that has `@defer`.
+  const slow = await experimentalExecuteIncrementally({ schema, document, contextValue: newContext(), variableValues });
+  if ('initialResult' in slow) throw new Error('these operations defer nothing');
   const plain = ({ data, errors = [] }: Partial<ProgramResult> | ExecutionResult): Answer =>
     JSON.parse(JSON.stringify({ data, errors })) as Answer;
   return {
@@ -85,7 +93,7 @@ async function expectSame(text: string, variableValues: Readonly<Record<string, 
 test('random operations are answered as by the executor of graphql', async () => {
   let failed = 0;
   await assert(
-    asyncProperty(infiniteStream(nat()), constantFrom('User', 'Node'), async (numbers, type) => {
+    property(iterator(nat(), { minLength: Infinity }), constantFrom('User', 'Node'), async (numbers, type) => {
       const draw = (max: number): number => Number(numbers.next().value) % max;
       const root = schema.getType(type);
       if (root === undefined) throw new Error(`no type ${type}`);

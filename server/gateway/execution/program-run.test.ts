@@ -1,6 +1,6 @@
 // Goal: an answer that is made in several time slices has the same data as one that is made at once, wherever a value fails that must not be
 // null. Method: random trees with missing values, and a clock that ends the slice at random; graphql-js says what is right.
-import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
+import { assert, iterator, nat, property } from 'fast-check';
 import { buildSchema, execute, getOperationAST, parse, type OperationDefinitionNode } from 'graphql';
 import { expect, test, vi } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
@@ -27,7 +27,7 @@ function tree(depth: number, isMissing: () => boolean): object {
 test('a value that fails in a later time slice makes the same values null', async () => {
   const seen = { interrupted: 0, partly: 0, wholly: 0 };
   await assert(
-    asyncProperty(infiniteStream(nat()), async (numbers) => {
+    property(iterator(nat(), { minLength: Infinity }), async (numbers) => {
       const draw = (max: number): number => Number(numbers.next().value) % max;
       const rootValue = tree(3, () => draw(101) === 50);
       const right = await execute({ schema, document, rootValue });

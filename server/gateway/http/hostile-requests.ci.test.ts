@@ -241,7 +241,7 @@ function rawAnswer(start: string, more: () => Iterable<Buffer> = () => []): Prom
   return new Promise((resolve) => {
     const parts: Buffer[] = [];
     const socket = connect(impatient.port, '127.0.0.1');
-    socket.on('data', (part) => parts.push(part));
+    socket.on('data', (part: Buffer) => parts.push(part));
     socket.on('error', () => {});
     socket.on('close', () => resolve(Buffer.concat(parts).toString('latin1')));
     socket.write(start, 'latin1');

@@ -112,7 +112,7 @@ test('a token by the secret counts', async () => {
 
 test('a token that does not name its key may be signed by any key of its kind', async () => {
   const other = generateKeyPairSync('rsa', { modulusLength: 2048 });
-  const keys = [pair, other].map(({ publicKey }) => publicKey.export({ format: 'jwk' }));
+  const keys = [pair, other].map(({ publicKey }) => ({ ...publicKey.export({ format: 'jwk' }) }));
   const gateway = await serve({ kind: 'keys', keys });
   for (const { privateKey } of [pair, other]) expect(await ask(gateway, await sign(privateKey))).toEqual(allowed);
   expect(await ask(gateway, await sign(stranger.privateKey))).toEqual(refused);
@@ -150,7 +150,7 @@ describe('refused is a token', () => {
     ],
     [
       'signed with the public key as if it were a secret',
-      () => confused(pair.publicKey.export({ type: 'spki', format: 'pem' }).toString()),
+      () => confused(pair.publicKey.export({ type: 'spki', format: 'pem' })),
     ],
     ['that is none', () => 'a.b.c'],
     ['that is too long', () => `a.${'b'.repeat(9_000)}.c`],

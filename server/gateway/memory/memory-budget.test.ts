@@ -72,8 +72,8 @@ test('a document counts once, until its last request has ended', () => {
   expect(left).toEqual([mb, 0]);
 });
 
-test('the users of a document pay for it in similar parts, whoever comes and goes, and however it grows', () => {
-  fc.assert(
+test('the users of a document pay for it in similar parts, whoever comes and goes, and however it grows', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(40), fc.nat(1_000)), { size: 'large' }), (steps) => {
       const { budget } = budgetOf(64);
       const document = new SharedMemory(mb);
@@ -100,9 +100,9 @@ test('watched values leave room for streams', () => {
   expect(budget.stats().bytes / mb).toBeCloseTo(4, 1);
 });
 
-test('all requests but the largest stay within the budget, and nothing is left when they have ended', () => {
+test('all requests but the largest stay within the budget, and nothing is left when they have ended', async () => {
   const use = fc.constantFrom<MemoryUse>('request', 'body', 'answer', 'payload');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(11), use, fc.nat(24)), { size: 'large' }), (steps) => {
       const { budget } = budgetOf(16);
       const requests = Array.from({ length: 12 }, (_, nth) => budget.open(`client ${nth % 4}`));

@@ -168,7 +168,7 @@ test.each(lists)('$field', async ({ field, on, edge, expected }) => {
       after = at(page, 'pageInfo', 'endCursor');
     }
   };
-  const property = fc.asyncProperty(sketch, fc.boolean(), async (made, isCold) => {
+  const property = fc.property(sketch, fc.boolean(), async (made, isCold) => {
     const graph = new SketchedGraph(made);
     await graph.write();
     for (let first = 1; first <= expected(graph).length + 1; first++) {

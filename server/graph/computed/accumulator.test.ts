@@ -17,9 +17,9 @@ test.each([
   expect([count, Number(text)]).toEqual([values.length, sum]);
 });
 
-test('values that came and went leave no trace, in whatever order', () => {
+test('values that came and went leave no trace, in whatever order', async () => {
   const numbers = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }));
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, numbers, (staying, passing) => {
       const all = [...passing, ...staying.toReversed()].reduce(added, emptyAccumulator);
       expect(passing.reduce(removed, all)).toEqual(staying.reduce(added, emptyAccumulator));

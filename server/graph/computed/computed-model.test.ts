@@ -241,10 +241,10 @@ function operationsOf(library: Library, [kind, one, other, drawn]: Draw, positio
 
 const draw = fc.tuple(fc.nat(11), fc.nat(99), fc.nat(99), fc.nat(8));
 
-test('computed properties are true once they are done, whatever changes while they are computed', () => {
+test('computed properties are true once they are done, whatever changes while they are computed', async () => {
   const draws = fc.array(draw, { minLength: 1, maxLength: 4 });
   const step = fc.record({ draws, length: fc.integer({ min: 1, max: 3 }), computed: fc.subarray(computations) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 90, size: 'max' }), (steps) => {
       const library = new Library();
       library.mutate([tool, tool, tool]);
@@ -263,7 +263,7 @@ test('computed properties are true once they are done, whatever changes while th
   );
 });
 
-test('computed properties are true between the changes of a function, also if some of them are refused', () => {
+test('computed properties are true between the changes of a function, also if some of them are refused', async () => {
   const call = fc.record({ draws: fc.array(draw, { minLength: 1, maxLength: 6 }), readsFrom: fc.nat(4) });
   const property = fc.property(fc.array(call, { minLength: 15, maxLength: 30, size: 'max' }), (calls) => {
     const library = new Library();
@@ -288,7 +288,7 @@ test('computed properties are true between the changes of a function, also if so
       library.expectTrue();
     }
   });
-  fc.assert(property, { numRuns: scaled(40) });
+  await fc.assert(property, { numRuns: scaled(40) });
 });
 
 test('a deletion in several commits lowers the sums at the other ends of its associations', () => {

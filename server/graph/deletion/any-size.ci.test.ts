@@ -204,7 +204,7 @@ const deletedIn = ({ jobs }: Run) => jobs.filter((job) => job.endsWith('-> null'
 
 test.each(['large', 'deferred'])(
   'a history has the same outcomes, graphs and jobs with small and %s deletions',
-  (mode) => {
+  async (mode) => {
     const isLarge = spyOnThreshold();
     let overlaps = 0;
     const property = fc.property(sketches(links, 45), sketches([...links, ...others], 25), (first, then) => {
@@ -237,7 +237,7 @@ test.each(['large', 'deferred'])(
       });
       expect(rows).toEqual(expected);
     });
-    fc.assert(property, { numRuns: scaled(200), endOnFailure: true });
+    await fc.assert(property, { numRuns: scaled(200), endOnFailure: true });
     if (isFullLength) expect(overlaps).toBeGreaterThan(100);
   },
 );

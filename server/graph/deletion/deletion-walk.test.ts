@@ -40,7 +40,7 @@ const acts = {
 const anyAct = fc.constantFrom(...Object.values(acts), acts.reply, acts.quote, acts.quote);
 const sketches = fc.array(fc.tuple(anyAct, fc.nat(99), fc.nat(99)), { minLength: 60, maxLength: 60 });
 
-test('a walk finds the associations of the final graph, and has visited their ends as they are in it', () => {
+test('a walk finds the associations of the final graph, and has visited their ends as they are in it', async () => {
   let found = 0;
   const property = fc.property(sketches, (left) => {
     const graph = new SocialGraph(declarations);
@@ -88,6 +88,6 @@ test('a walk finds the associations of the final graph, and has visited their en
       return;
     }
   });
-  fc.assert(property, { numRuns: scaled(1_500) });
+  await fc.assert(property, { numRuns: scaled(1_500) });
   if (isFullLength) expect(found).toBeGreaterThan(20);
 });

@@ -174,7 +174,7 @@ function removeByLearning(
   }
 }
 
-test('a deletion removes exactly what depends on the entity, or nothing, in few rounds of loading', () => {
+test('a deletion removes exactly what depends on the entity, or nothing, in few rounds of loading', async () => {
   const pick = fc.nat(1000);
   const sketch = fc.record({
     kind: fc.constantFrom('Photo', 'Comment', 'Comment', 'Comment', 'Frame'),
@@ -226,7 +226,7 @@ test('a deletion removes exactly what depends on the entity, or nothing, in few 
       expect([...graph.replayed.entities.keys()]).toEqual(isHeld ? before : before.filter((each) => !gone.has(each)));
     },
   );
-  fc.assert(property, { numRuns: scaled(300) });
+  await fc.assert(property, { numRuns: scaled(300) });
   if (isFullLength) expect(refused).toBeGreaterThan(10);
 });
 

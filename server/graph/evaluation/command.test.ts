@@ -26,14 +26,14 @@ test('a command is the same one whether or not the node that hashes it knows tha
   expect(hashCommand({ operations: [{ ...operation, properties: { since: 1 } }] })).not.toBe(expected);
 });
 
-test('every kind of command has the hash that every release has given it', () => {
+test('every kind of command has the hash that every release has given it', async () => {
   const ids = new Map([['User', [4_096 as EntityId, 8_192 as EntityId]]]);
   const choice = { ids, edges: [], versionOf: () => 7 as LogIndex };
   const sorted = (_name: string, value: unknown): unknown =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
       : value;
-  fc.assert(
+  await fc.assert(
     fc.property(commandSketch, fc.option(fc.string()), (sketch, actor) => {
       const { operations } = commandOf(sketch, choice);
       const known = operations.map((operation) => ({ ...operation, keepsProperties: undefined }));

@@ -18,7 +18,7 @@ import { ReplayedGraph } from '../testing/replayed-graph.ts';
 import { socialDeclarations as declarations } from '../testing/social-declarations.ts';
 import { validateCommand } from './validate.ts';
 
-test('a command changes the graph as the model says, whatever came before it', () => {
+test('a command changes the graph as the model says, whatever came before it', async () => {
   const seen = new Map<string, number>();
   const property = fc.property(fc.array(commandSketch, { minLength: 1, maxLength: 60, size: 'max' }), (sketches) => {
     const world = new World();
@@ -28,7 +28,7 @@ test('a command changes the graph as the model says, whatever came before it', (
       for (const kind of kinds) seen.set(kind, (seen.get(kind) ?? 0) + 1);
     }
   });
-  fc.assert(property, { numRuns: scaled(400) });
+  await fc.assert(property, { numRuns: scaled(400) });
   if (!isFullLength) return;
   // The random commands covered these kinds often, and each of these refusals.
   for (const kind of [

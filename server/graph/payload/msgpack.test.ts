@@ -47,16 +47,16 @@ function bytesOf(writer: PackedWriter): Buffer {
   return bytes;
 }
 
-test('values are written as msgpackr writes them', () => {
+test('values are written as msgpackr writes them', async () => {
   const property = fc.property(fc.array(value, { maxLength: 5 }), (written) => {
     const writer = new PackedWriter();
     for (const each of written) write(writer, each);
     expect(bytesOf(writer).equals(Buffer.concat(written.map((each) => packr.pack(each))))).toBe(true);
   });
-  fc.assert(property, { numRuns: scaled(1_000) });
+  await fc.assert(property, { numRuns: scaled(1_000) });
 });
 
-test('hashes and UUIDs are written as their bytes', () => {
+test('hashes and UUIDs are written as their bytes', async () => {
   const hash = fc.uint8Array({ minLength: 32, maxLength: 32 });
   const property = fc.property(hash, fc.uuid(), (bytes, uuid) => {
     const writer = new PackedWriter();
@@ -66,7 +66,7 @@ test('hashes and UUIDs are written as their bytes', () => {
     const expected = [packr.pack(bytes), packr.pack(Buffer.from(uuid.replaceAll('-', ''), 'hex'))];
     expect(bytesOf(writer)).toEqual(Buffer.concat(expected));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 function uuidBytes(text: string): Uint8Array | null {
@@ -74,8 +74,8 @@ function uuidBytes(text: string): Uint8Array | null {
   return writeUuid(text, bytes, 0) ? bytes : null;
 }
 
-test('the bytes of a UUID give the same text again', () => {
-  fc.assert(
+test('the bytes of a UUID give the same text again', async () => {
+  await fc.assert(
     fc.property(fc.uuid(), (uuid) => {
       const bytes = uuidBytes(uuid);
       expect(bytes).toEqual(new Uint8Array(Buffer.from(uuid.replaceAll('-', ''), 'hex')));
@@ -84,9 +84,9 @@ test('the bytes of a UUID give the same text again', () => {
   );
 });
 
-test('any other text has no bytes, since it would come back changed', () => {
+test('any other text has no bytes, since it would come back changed', async () => {
   const uuid = '0190163d-8694-739b-aea5-966c26f8ad91';
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(uuid.length - 1),
       fc.string({ unit: 'binary', minLength: 1, maxLength: 1 }),

@@ -8,6 +8,7 @@ import type { JsonValue, Properties } from '../entity.ts';
 import { AssertionFailed, errorCodes } from '../errors.ts';
 import type { EntityId, LogIndex, NodeId } from '../identifiers.ts';
 import { schemaEntityId } from '../stored-schema.ts';
+import { nestedJson } from '../testing/arbitrary-json.ts';
 import type { Effect, CommandRecord, LogPayload, Outcome } from './log-payload.ts';
 import { encodePayload } from './encode-payload.ts';
 import { decodeEffect, decodeHead, decodePayload, decodeRecord, scanPayload } from './decode-payload.ts';
@@ -29,7 +30,7 @@ const version = fc.oneof(
 const properties = fc.oneof(
   fc.constant({}),
   fc
-    .dictionary(fc.string(), fc.jsonValue(), { maxKeys: 4 })
+    .dictionary(fc.string(), nestedJson, { maxKeys: 4 })
     .map((value) => JSON.parse(JSON.stringify(value)) as Properties),
 );
 const effect: fc.Arbitrary<Effect> = fc.oneof(
@@ -152,16 +153,16 @@ function reachesBeyondCache(effect: Effect): boolean {
 }
 
 describe('a payload', () => {
-  test('comes back as it was', () => {
-    fc.assert(
+  test('comes back as it was', async () => {
+    await fc.assert(
       fc.property(payload, (written) => {
         expect(decodePayload(encodePayload(written, index), index)).toEqual(written);
       }),
     );
   });
 
-  test('is scanned for its times, its keys and the offsets of its records and effects', () => {
-    fc.assert(
+  test('is scanned for its times, its keys and the offsets of its records and effects', async () => {
+    await fc.assert(
       fc.property(payload, (written) => {
         const bytes = encodePayload(written, index);
         const scanned = scanPayload(bytes, index);
@@ -182,8 +183,8 @@ describe('a payload', () => {
     );
   });
 
-  test('is scanned for what its effects change', () => {
-    fc.assert(
+  test('is scanned for what its effects change', async () => {
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 4 }), (records) => {
         const scanned = scanPayload(encodePayload({ kind: 'mutations', time, leader, records }, index), index);
         const found = scanned.kind === 'mutations' ? scanned.records : [];
@@ -245,8 +246,8 @@ describe.each([
     expect(() => readBytes(Buffer.concat([whole, Buffer.of(1)]), index)).toThrow(AssertionFailed);
   });
 
-  test('at random either fail an assertion or are a payload of the right form', () => {
-    fc.assert(
+  test('at random either fail an assertion or are a payload of the right form', async () => {
+    await fc.assert(
       fc.property(fc.nat(whole.length - 2), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const bytes = Uint8Array.from(whole);
         bytes[at + 1] = (bytes[at + 1] ?? 0) ^ flip;

@@ -17,9 +17,9 @@ function vocabularyOf(sorted: readonly string[], compare: (one: string, other: s
 test.each([
   ['UTF-8', compareValues],
   ['UTF-16', (one: string, other: string) => Number(one > other) - Number(one < other)],
-])('a vocabulary in the order of %s gives exactly the near words that it has', (_, compare) => {
+])('a vocabulary in the order of %s gives exactly the near words that it has', async (_, compare) => {
   const word = fc.string({ unit: fc.constantFrom('a', 'z', '1', 'я', '𐐨', 'ﬞ'), minLength: 4, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(word, fc.array(word), fc.array(fc.nat()), (text, others, picks) => {
       const all = nearWords(asked(text));
       const words = [...others, ...picks.flatMap((pick) => all[pick % all.length] ?? [])].sort(compare);

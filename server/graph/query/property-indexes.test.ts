@@ -21,8 +21,8 @@ function orderOf(kind: PropertyKind, one: string | number | null, other: string 
   return Math.sign(Buffer.compare(Buffer.from(left), Buffer.from(right)));
 }
 
-test('numbers are sorted as numbers', () => {
-  fc.assert(
+test('numbers are sorted as numbers', async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true }), fc.double({ noNaN: true }), (one, other) => {
       expect(orderOf('Float', one, other)).toBe(one === other ? 0 : Math.sign(one < other ? -1 : 1));
     }),
@@ -66,7 +66,7 @@ const tool: Entity = {
   deletingKey: null,
 };
 
-test('an update that changes the value of a property changes one of its names', () => {
+test('an update that changes the value of a property changes one of its names', async () => {
   const computed = { kind: 'sum', key: '__tally stars' } as Computation;
   const plain = propertyOf('Int');
   const declared = [plain, { ...plain, renamed: 'q' }, { ...plain, computed }, ...Object.values(entityTimes)];
@@ -80,7 +80,7 @@ test('an update that changes the value of a property changes one of its names', 
         expect(namesInEntity(each).filter((name) => changed?.includes(name))).not.toEqual([]);
     expect(changedNames(before, structuredClone(before))).toEqual([]);
   });
-  fc.assert(property, { numRuns: scaled(1_000) });
+  await fc.assert(property, { numRuns: scaled(1_000) });
 });
 
 test('the beginning of a large deletion changes more than properties', () => {

@@ -130,7 +130,7 @@ describe('one typing error', () => {
     expect(findsNear(text, name)).toBe(false),
   );
 
-  test('is found wherever it is', () => {
+  test('is found wherever it is', async () => {
     const letter = fc.constantFrom('a', 'b', 'c', 'x', 'y', 'z');
     const word = fc.string({ unit: letter, minLength: 5, maxLength: 24, size: 'max' });
     const change = fc.record({
@@ -139,7 +139,7 @@ describe('one typing error', () => {
       letter,
       kind: fc.constantFrom('less', 'more', 'other', 'swapped'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(change, ({ word: right, at, letter: other, kind }) => {
         const position = at % (right.length - 1);
         const [before, one, next, after] = [
@@ -163,11 +163,11 @@ describe('one typing error', () => {
   });
 });
 
-test('every text has a bounded number of words, which fit into the database', () => {
+test('every text has a bounded number of words, which fit into the database', async () => {
   const texts = fc.array(
     fc.oneof(fc.string({ unit: 'binary' }), fc.constant('山'.repeat(3_000)), fc.constant('x'.repeat(999))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (some) => {
       const words = indexWords(some);
       expect(new Set(words).size).toBe(words.length);
@@ -209,9 +209,9 @@ test.each([
   expect(asked.length > 0 && asked.every((each) => words.some((word) => word.startsWith(each.text)))).toBe(isFound);
 });
 
-test('a text finds itself, also by the words that 0.4.0 asks for', () => {
+test('a text finds itself, also by the words that 0.4.0 asks for', async () => {
   const unit = fc.constantFrom(...'c é + ++ # .net 7 ال و كتاب ـ ٢ ۀ ה שלום " ’ ü ปี ๒ 山'.split(' '), ' ');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), fc.boolean(), (text, isFormer) => {
       const counted = new WordCounts({});
       counted.add(text);

@@ -66,16 +66,16 @@ test('texts are sorted as people sort them, whatever their case and accents', ()
   ]);
 });
 
-test('only equal texts have the same position, unless they are long', () => {
-  fc.assert(
+test('only equal texts have the same position, unless they are long', async () => {
+  await fc.assert(
     fc.property(text, text, (one, other) => {
       expect(compare(one, other) === 0).toBe(one === other);
     }),
   );
 });
 
-test('a text is found by each of its beginnings', () => {
-  fc.assert(
+test('a text is found by each of its beginnings', async () => {
+  await fc.assert(
     fc.property(text, text, (beginning, rest) => {
       // Where a mark or another letter is added to the last one, it becomes another letter.
       fc.pre(!/^\p{M}/u.test(rest));
@@ -139,9 +139,9 @@ test('Latin letters that Unicode does not decompose are sorted with their plain 
   expect(sorted(names)).toEqual(names.toSorted(collator.compare));
 });
 
-test('a position is converted from the order of 0.4.0 to the present one', () => {
+test('a position is converted from the order of 0.4.0 to the present one', async () => {
   const long = fc.constantFrom('z!'.repeat(200), 'Ärmel, '.repeat(20), 'Євген '.repeat(50), 'Андрій '.repeat(8));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(text, long), (each) => {
       expect(fromFormerOrder(formerTextOrder.sortedText(each))).toBe(textOrder.sortedText(each));
     }),

@@ -93,14 +93,14 @@ test.each<[ValueKind, readonly unknown[], string]>([
   expect(() => seen(kind, values)).toThrow(cause);
 });
 
-test('any strings come back from an array of PostgreSQL', () => {
+test('any strings come back from an array of PostgreSQL', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', 'null', ' ', '\u00A0', '\n', '"', '\\', ',', ';', '{', '}'),
     maxLength: 3,
   });
   const written = (item: string): string =>
     /^(?:null)?$|[ \n"\\,{}]/.test(item) ? `"${item.replaceAll(/["\\]/g, String.raw`\$&`)}"` : item;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (items) => {
       expect(read('text[]', `{${items.map(written).join()}}`)).toEqual([items]);
     }),

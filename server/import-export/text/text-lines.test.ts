@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import { array, assert, asyncProperty, constantFrom, integer, string } from 'fast-check';
+import { array, assert, constantFrom, integer, property, string } from 'fast-check';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { textLines } from './text-lines.ts';
@@ -38,7 +38,7 @@ const refusalOf = (bytes: Uint8Array, pieceBytes?: number): Promise<string> =>
 test('every encoding, packing and line end gives the same lines, in pieces of any size', async () => {
   const line = string({ unit: constantFrom('a', ' ', ',', 'é', '\u2028', '太', '👩‍👩‍👧', '\uFEFF'), maxLength: 9 });
   await assert(
-    asyncProperty(
+    property(
       array(line, { minLength: 1, maxLength: 9 }),
       constantFrom(...Object.values(encodings)),
       constantFrom(...Object.values(packings)),

@@ -83,7 +83,7 @@ stopClock();
 describe('a path through any graph', () => {
   test('is one of the shortest, found without a promise from memory, and the same one through misses', async () => {
     await fc.assert(
-      fc.asyncProperty(graph, async (drawn) => {
+      fc.property(graph, async (drawn) => {
         const friends = friendsOf(drawn.friendships);
         const search = searchOf(drawn);
         const path = findPath(readerOf(friends, false), search);
@@ -95,14 +95,14 @@ describe('a path through any graph', () => {
     );
   });
 
-  test('is right or refused at any bound, and never wrong', () => {
+  test('is right or refused at any bound, and never wrong', async () => {
     const bounds = fc.record({
       friendsPerPersonMax: fc.integer({ min: 1, max: 5 }),
       friendsMax: fc.integer({ min: 1, max: 30 }),
       peopleMax: fc.integer({ min: 2, max: 14 }),
     });
     let refusals = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(graph, bounds, (drawn, small) => {
         const friends = friendsOf(drawn.friendships);
         const search = searchOf(drawn, small);

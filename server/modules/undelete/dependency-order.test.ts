@@ -2,9 +2,9 @@ import { array, assert, nat, property } from 'fast-check';
 import { expect, test } from 'vitest';
 import { inDependencyOrder } from './dependency-order.ts';
 
-test('each item comes once, after what it needs, and with exactly those that need it too', () => {
+test('each item comes once, after what it needs, and with exactly those that need it too', async () => {
   const graphs = array(array(nat(7), { maxLength: 3 }), { minLength: 8, maxLength: 8 });
-  assert(
+  await assert(
     property(graphs, (needs) => {
       const reaches = (from: number, to: number): boolean => {
         const seen = new Set([from]);

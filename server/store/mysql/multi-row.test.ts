@@ -27,9 +27,9 @@ it('makes no statement of no rows', () => {
   expect(textsOf([])).toEqual([]);
 });
 
-it('writes every value as the driver would', () => {
+it('writes every value as the driver would', async () => {
   const value = fc.oneof(fc.string({ unit: 'binary' }), fc.double({ noNaN: true }), fc.integer(), fc.constant(null));
-  fc.assert(
+  await fc.assert(
     fc.property(value, value, (one, other) => {
       expect(textsOf([one, other])).toEqual([format('insert (?, ?) end', [one, other])]);
     }),

@@ -106,7 +106,8 @@ async function followList(run: Run, draws: Draws): Promise<void> {
     if (was && is && tag !== link.to) continue;
     const kind = was && is ? 'CHANGED' : is ? 'ADDED' : 'REMOVED';
     const isReported = received.delete(site.translate(`${kind} ${idOf(tag)}`));
-    const [wasShown, isShown] = [isShownIn(before, tag), isShownIn(after, tag)];
+    const wasShown = isShownIn(before, tag);
+    const isShown = isShownIn(after, tag);
     // An association that is added again may not change at all.
     const allowed =
       kind === 'CHANGED' ? [false, isShown] : kind === 'ADDED' ? [isShown] : [wasShown, wasShown && isPastKnown];

@@ -57,7 +57,7 @@ export class FrozenCommitProxy {
       this.#sockets.add(socket);
       socket.on('error', () => {});
     }
-    client.on('data', (data) => {
+    client.on('data', (data: Buffer) => {
       const how = this.#freeze;
       if (how !== 'never' && isCommit(data)) {
         this.#freeze = 'never';
@@ -67,11 +67,17 @@ export class FrozenCommitProxy {
       }
       upstream.write(data);
     });
-    upstream.on('data', (data) => void (frozen || client.write(data)));
-    upstream.on('close', () => void (frozen || client.destroy()));
+    upstream.on('data', (data) => {
+      if (!frozen) client.write(data);
+    });
+    upstream.on('close', () => {
+      if (!frozen) client.destroy();
+    });
     // If a frozen client disconnects, its session stays open on the server, like after a power loss of the client's
     // machine.
-    client.on('close', () => void (frozen || upstream.destroy()));
+    client.on('close', () => {
+      if (!frozen) upstream.destroy();
+    });
   }
 }
 

@@ -155,7 +155,7 @@ class Connection {
     this.#socket = socket;
     this.#events = events;
     socket.setNoDelay(true);
-    socket.on('data', (part) => this.#onData(part));
+    socket.on('data', (part: Buffer) => this.#onData(part));
     socket.on('error', (error) => this.close(error));
     socket.on('close', () => {
       this.close(new Error('the connection was closed'));

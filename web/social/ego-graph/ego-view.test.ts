@@ -21,8 +21,8 @@ const anyView: fc.Arbitrary<EgoView> = fc.record({
 });
 
 describe('the view of a drawing in its address', () => {
-  it('survives the way into the address and back', () => {
-    fc.assert(
+  it('survives the way into the address and back', async () => {
+    await fc.assert(
       fc.property(anyView, (view) => {
         const search = JSON.parse(JSON.stringify(writeEgoView(view))) as Record<string, unknown>;
         expect(readEgoView(egoSearchOf(search))).toEqual(view);

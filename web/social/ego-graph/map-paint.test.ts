@@ -12,9 +12,9 @@ test.each([
   expect(shortened(name, letters * LETTER_PX)).toBe(label);
 });
 
-test('a label is never wider than its space', () => {
+test('a label is never wider than its space', async () => {
   const names = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(names, fc.integer({ min: Math.ceil(3 * LETTER_PX), max: 400 }), (name, px) => {
       expect(labelPx(shortened(name, px))).toBeLessThanOrEqual(px);
     }),

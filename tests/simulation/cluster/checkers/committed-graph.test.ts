@@ -9,8 +9,8 @@ import { entriesOf, graphChange } from '#tests/support/graphs/random-entries.ts'
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { CommittedGraph } from './committed-graph.ts';
 
-test('every key has the same value as in a naive replay, at every index', () => {
-  fc.assert(
+test('every key has the same value as in a naive replay, at every index', async () => {
+  await fc.assert(
     fc.property(fc.array(graphChange, { minLength: 10, maxLength: 60, size: 'max' }), (changes) => {
       const { entries } = entriesOf(changes);
       const graph = new CommittedGraph();
