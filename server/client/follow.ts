@@ -20,7 +20,7 @@ export async function* follow(
   { isOfEvents, signal, returned }: Following,
 ): AsyncGenerator<never, void, void> {
   const results: GraphResult[] = [];
-  let end: { readonly error?: unknown } | null = null;
+  let end = null as { readonly error?: unknown } | null;
   let wake = (): void => {};
   const finish = (error?: unknown): void => {
     end ??= { error };

@@ -63,7 +63,9 @@ export function useLive(graph: Client, document: AnyDocument | null, variables?:
   const listKey = requestKey(document, { ...variables, first: undefined });
   // oxlint-disable-next-line react/exhaustive-deps -- another client or another list has no earlier answer
   const earlier = useMemo((): { first: number; data?: unknown } => ({ first: Infinity }), [graph, listKey]);
-  useEffect(() => void (live.data !== undefined && Object.assign(earlier, { first, data: live.data })));
+  useEffect(() => {
+    if (live.data !== undefined) Object.assign(earlier, { first, data: live.data });
+  });
   return live.data === undefined && first > earlier.first ? { ...live, data: earlier.data } : live;
 }
 

@@ -23,7 +23,10 @@ export class MultiMap<Key, Value extends object> {
 
   delete(key: Key, value: Value): void {
     const several = this.#several.get(key);
-    if (several === undefined) return void (this.#single.get(key) === value && this.#single.delete(key));
+    if (several === undefined) {
+      if (this.#single.get(key) === value) this.#single.delete(key);
+      return;
+    }
     if (several instanceof Set && several.size > fewMax) return void several.delete(value);
     this.#several.delete(key);
     for (const each of several) if (each !== value) this.add(key, each);

@@ -112,7 +112,8 @@ withNodeOptions(
   program.command('node').description('run one node, for containers and clusters of several machines'),
 ).action(async (flags: Record<string, string>) => {
   // Yoga reads this, which loads all of `fetch`. A node hardly uses it, so it is loaded before the next lines have it compiled as a whole.
-  void globalThis.Request;
+  // It is a call, because a bundler may drop a bare read.
+  Reflect.get(globalThis, 'Request');
   // V8 would compile a function when it is first called, and drop it if it is not called again for a while. A follower that becomes the
   // leader would then compile all that it needs for its first entry while clients wait for it.
   for (const flag of ['--no-lazy', '--no-flush-bytecode']) setFlagsFromString(flag);

@@ -130,7 +130,10 @@ async function resultOf(
   { send, calls, signal }: { readonly send: SendOperation; readonly calls: JobCalls; readonly signal: AbortSignal },
 ): Promise<JobEnd['result']> {
   const operator = operatorClient(key, send);
-  if (caller === undefined) return void (await apply(input, { ...operator, ...jobMembers(key, await app, calls) }));
+  if (caller === undefined) {
+    await apply(input, { ...operator, ...jobMembers(key, await app, calls) });
+    return;
+  }
   const client = { key, ...callerOperations(key, send), operator, me: caller.me, signal };
   if (request === undefined) return resultAsJson(await apply(input, client), resultBytesMax);
   return sentResponse(await apply(requestOf(request, signal), client));

@@ -60,7 +60,9 @@ export class JobRunner {
 
   constructor(options: JobRunnerOptions) {
     this.#options = options;
-    const onSuspect = (client: string): void => void (client !== noClient && this.#suspects.set(client, true));
+    const onSuspect = (client: string): void => {
+      if (client !== noClient) this.#suspects.set(client, true);
+    };
     const pool = () => new ProcessPool({ ...options, onSuspect });
     this.#pools = { usual: pool(), suspects: pool() };
   }

@@ -28,7 +28,9 @@ describeWithService('names in MySQL', database, (service) => {
 
   it('takes long names of types, also in the tables of version 0.1.0', async () => {
     const url = service.freshUrl();
-    await withStore(url, async (store) => void (await store.claim(claimOf(1))));
+    await withStore(url, async (store) => {
+      await store.claim(claimOf(1));
+    });
     const type = 'T'.repeat(100);
     const write = (store: GraphStore, epoch: number, id: number): Promise<void> => {
       const entity = {

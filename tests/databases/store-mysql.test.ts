@@ -22,7 +22,9 @@ const takeoverMsMax = 15_000;
 describeWithService('a store in MySQL', database, (service) => {
   it('needs only SELECT, INSERT, UPDATE and DELETE once the tables exist, even for a takeover', async () => {
     const url = service.freshUrl();
-    await withStore(url, async (store) => void (await store.claim(first)));
+    await withStore(url, async (store) => {
+      await store.claim(first);
+    });
     const limited = await limitedUser(url, 'select, insert, update, delete');
     await withStore(limited, async (old) => {
       await old.claim(claimOf(2, 'n2'));
@@ -43,7 +45,9 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it('goes on searching if it may not create the table of a new index', async () => {
     const url = service.freshUrl();
-    await withStore(url, async (store) => void (await store.claim(first)));
+    await withStore(url, async (store) => {
+      await store.claim(first);
+    });
     const limited = await limitedUser(url, 'select, insert, update, delete');
     const rank = { name: 'rank', kind: 'Int', list: false, required: false, defaultValue: undefined } as const;
     const act = async (store: GraphStore): Promise<void> => {
@@ -59,7 +63,9 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it('keeps texts as they are, whatever characters the server prefers', async () => {
     const url = service.freshUrl();
-    await withStore(url, async (store) => void (await store.claim(first)));
+    await withStore(url, async (store) => {
+      await store.claim(first);
+    });
     // The server runs `init_connect` for users without administrative rights. `skip-character-set-client-handshake` has the same effect.
     await preferring(url, 'init_connect', 'set names latin1');
     await withStore(await limitedUser(url, 'select, insert, update, delete'), async (store) => {
@@ -89,7 +95,9 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it('reports which rights are missing to create the tables', async () => {
     const url = service.freshUrl();
-    await admin(url, async (connection) => void (await connection.query(`create database ${schemaOf(url)}`)));
+    await admin(url, async (connection) => {
+      await connection.query(`create database ${schemaOf(url)}`);
+    });
     const limited = await limitedUser(url, 'select, insert, update, delete');
     await expect(withStore(limited, nothing)).rejects.toMatchObject({
       kind: 'refused',
@@ -135,7 +143,9 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it('takes over from a session that still holds locks although its client is gone', async () => {
     const url = service.freshUrl();
-    await withStore(url, async (store) => void (await store.claim(first)));
+    await withStore(url, async (store) => {
+      await store.claim(first);
+    });
     const zombie = await connect(url);
     zombie.on('error', () => {});
     await zombie.query('start transaction');
@@ -223,8 +233,12 @@ describeWithService('a store in MySQL', database, (service) => {
     const url = service.freshUrl();
     await withStore(url, async (store) => {
       await store.claim(claimOf(2));
-      await admin(url, async (connection) => void (await connection.query(`drop database ${schemaOf(url)}`)));
-      await withStore(url, async (earlier) => void (await earlier.claim(first)));
+      await admin(url, async (connection) => {
+        await connection.query(`drop database ${schemaOf(url)}`);
+      });
+      await withStore(url, async (earlier) => {
+        await earlier.claim(first);
+      });
       await expect(store.materialize({ ...claimOf(2), after: at(0), entries: [entryWith(1, [])] })).rejects.toThrow();
       await store.open();
       expect(await store.claim(claimOf(2))).toMatchObject({ epoch: 2 });
@@ -299,7 +313,9 @@ describeWithService('a store in MySQL', database, (service) => {
         await store.materialize({ ...claim, after: at(0), entries });
         expect(await asOfIndexOf(store)).toBe(1);
       }
-      await admin(url, async (connection) => void (await connection.query(`drop table ${schemaOf(url)}.entity_word`)));
+      await admin(url, async (connection) => {
+        await connection.query(`drop table ${schemaOf(url)}.entity_word`);
+      });
       await expect(store.claim(claimOf(4))).rejects.toMatchObject({
         kind: 'refused',
         message: expect.stringMatching(/lost tables \(entity_word\): restore it/),
@@ -374,7 +390,9 @@ async function nothing(): Promise<void> {}
 
 /** For tests with a short timeout: creating the tables may take longer. */
 async function withTables(url: string): Promise<string> {
-  await withStore(url, async (store) => void (await store.claim(first)));
+  await withStore(url, async (store) => {
+    await store.claim(first);
+  });
   return url;
 }
 
@@ -413,9 +431,13 @@ async function admin(url: string, act: (connection: Connection) => Promise<void>
 /** Gives new sessions another setting until the test ends. */
 async function preferring(url: string, setting: string, value: string | number): Promise<void> {
   onTestFinished(() =>
-    admin(url, async (connection) => void (await connection.query(`set global ${setting} = default`))),
+    admin(url, async (connection) => {
+      await connection.query(`set global ${setting} = default`);
+    }),
   );
-  await admin(url, async (connection) => void (await connection.query(`set global ${setting} = ?`, [value])));
+  await admin(url, async (connection) => {
+    await connection.query(`set global ${setting} = ?`, [value]);
+  });
 }
 
 /** The URL of a user who has these rights on the schema, and no others anywhere. */

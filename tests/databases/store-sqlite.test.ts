@@ -41,13 +41,17 @@ it('takes over from a process that was suspended during a transaction, and kills
 it('creates its file at the given path, even if that contains percent signs', async () => {
   const strange = join(folder, '100% %41');
   mkdirSync(strange);
-  await withStore(sqliteUrlOf(join(strange, 'graph.db')), async (store) => void (await store.claim(claimOf(1))));
+  await withStore(sqliteUrlOf(join(strange, 'graph.db')), async (store) => {
+    await store.claim(claimOf(1));
+  });
   expect(readdirSync(strange)).toContain('graph.db');
 });
 
 it('does not kill a process that only has the same pid as an earlier owner', async () => {
   const file = join(folder, 'recycled.db');
-  await withStore(`sqlite:${file}`, async (store) => void (await store.claim(claimOf(1))));
+  await withStore(`sqlite:${file}`, async (store) => {
+    await store.claim(claimOf(1));
+  });
   const holder = await holdLock(file);
   const note = join(folder, `recycled.db.holder-${holder.process.pid}`);
   writeFileSync(note, JSON.stringify({ pid: holder.process.pid, started: 'long ago' }));
@@ -78,7 +82,9 @@ it('does not take the owners of a folder for those of its copy', async () => {
 
 it('does not kill an owner with a later term', async () => {
   const file = join(folder, 'later.db');
-  await withStore(`sqlite:${file}`, async (store) => void (await store.claim(claimOf(7, 'n7'))));
+  await withStore(`sqlite:${file}`, async (store) => {
+    await store.claim(claimOf(7, 'n7'));
+  });
   const holder = await holdLock(file);
   try {
     await withStore(`sqlite:${file}`, async (store) => {

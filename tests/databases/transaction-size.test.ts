@@ -61,7 +61,9 @@ describeWithService<DatabaseService>(
         new URL('/', service.url).href,
         `set global binlog_format = 'ROW', global binlog_cache_size = 4096, global max_binlog_cache_size = ${bytes}`,
       );
-    beforeAll(async () => void (await limit(32_768)));
+    beforeAll(async () => {
+      await limit(32_768);
+    });
 
     it.each([
       ['one entry', [entryWith(2, removals)]],

@@ -72,7 +72,9 @@ function onceActive(reload: Page['reload']): Page['reload'] {
 export function loadAgainAfter(reason: string, page: Page): void {
   const [goto, reload] = [page.goto.bind(page), onceActive(page.reload.bind(page))];
   const seen = { errorPages: 0, lostFiles: 0 };
-  page.on('framenavigated', (frame) => void (frame.url().startsWith('chrome-error:') && seen.errorPages++));
+  page.on('framenavigated', (frame) => {
+    if (frame.url().startsWith('chrome-error:')) seen.errorPages++;
+  });
   page.on('requestfailed', (request) => {
     if (['script', 'stylesheet'].includes(request.resourceType()) && request.failure()?.errorText === reason)
       seen.lostFiles++;

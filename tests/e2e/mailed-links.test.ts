@@ -85,7 +85,9 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
 
   async function serve(more: Readonly<Record<string, string>> = {}) {
     const links: string[] = [];
-    const say = (line: string): void => void (line.startsWith('Link for') && links.push(line.replace(/.* /, '')));
+    const say = (line: string): void => {
+      if (line.startsWith('Link for')) links.push(line.replace(/.* /, ''));
+    };
     const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SIGN_IN_BY_LINK: 'all', INSTAFACE_ALLOWED_ORIGINS: app, ...more };
     const cluster = await startSteadyCluster({ nodes: 1, env, overrides: () => ({ say }) });
     onTestFinished(() => cluster.stop());

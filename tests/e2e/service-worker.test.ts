@@ -91,7 +91,9 @@ describeWithService('a service worker', findChromium(), (chromium) => {
 
     // A browser may send the request by itself while it starts the worker.
     for (const isStopped of [false, true]) {
-      const prepare = async () => void (isStopped && (await devTools.send('ServiceWorker.stopAllWorkers')));
+      const prepare = async () => {
+        if (isStopped) await devTools.send('ServiceWorker.stopAllWorkers');
+      };
       taken();
       await prepare();
       expect([await textAt('/api/show'), taken()]).toEqual(['shown', ['GET /api/show']]);

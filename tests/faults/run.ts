@@ -112,7 +112,7 @@ function endOnSignal(stop: AbortController): void {
   };
   handleStopSignals({ onStop: (signal) => end(signal ?? 'the end of its parent process'), onInsist: end });
   if (!process.connected) return;
-  process.on('message', (signal) => end(String(signal)));
+  process.on('message', (signal: string) => end(signal));
   process.once('disconnect', () => process.exit(1));
   process.channel?.unref();
 }

@@ -120,7 +120,7 @@ test('removed associations and types stay hidden, also at an end that stays', as
     there: associations(from: "${ada}", type: "mutes") { items: edges { to } }
     back: associations(from: "${eve}", type: "mutedby") { items: edges { to } } } }`;
   const lengths = async (client: Pick<Graph, 'query'>) => {
-    const { undeclared } = (await client.query(query)) as { undeclared: Record<string, { items: unknown[] }> };
+    const { undeclared } = await client.query<{ undeclared: Record<string, { items: unknown[] }> }>(query);
     return Object.values(undeclared).map(({ items }) => items.length);
   };
   for (const schema of [person(mutedBy), person()]) {

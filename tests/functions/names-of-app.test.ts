@@ -75,9 +75,9 @@ test('an app keeps its names, its entities can be spread, and the constraints of
     expect.stringMatching(`graphql:${lineOfRecord}: .* has constructor`),
   ]);
   for (const type of types) await change(graph, `{ create${type}(input: { name: "a" }) { commit { index } } }`);
-  const { declared } = (await graph.query('{ declared { entityTypes { type plural } } }')) as {
+  const { declared } = await graph.query<{
     declared: { entityTypes: { type: string; plural: string }[] };
-  };
+  }>('{ declared { entityTypes { type plural } } }');
   for (const { plural } of declared.entityTypes.filter(({ type }) => types.includes(type)))
     expect(await graph.query(`{ all: ${plural}(first: 1) { nodes { name } } }`)).toEqual({
       all: { nodes: [{ name: 'a' }] },

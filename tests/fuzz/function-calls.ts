@@ -38,7 +38,9 @@ export async function fuzzFunctions({
       INSTAFACE_MUTATION_DEADLINE_MS: '30000',
       NODE_OPTIONS: '--max-old-space-size=400',
     },
-    onExit: () => void (isStopping || findings.push('the node has ended')),
+    onExit: () => {
+      if (!isStopping) findings.push('the node has ended');
+    },
   });
   const [url = ''] = cluster.urls;
   const random = new Random(seed);

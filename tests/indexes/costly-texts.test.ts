@@ -34,7 +34,9 @@ test.for([
   await search();
   createTools(node, `saw a${more}`, count, 1);
   let slices = 0;
-  node.meanwhile = () => void slices++;
+  node.meanwhile = () => {
+    slices++;
+  };
   expect(idsIn((await search()).result)).toHaveLength(count + 1);
   if (slicesMin === 0) expect(slices).toBe(0);
   else expect(slices).toBeGreaterThanOrEqual(slicesMin);

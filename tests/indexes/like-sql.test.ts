@@ -58,7 +58,9 @@ test.each(cases)('$name answers as the database does', { timeout: Math.max(runs,
     node.limits = { ...thresholds, ...options.limits };
     const change = (): void => node.commit((index) => tools.change(index));
     for (let nth = 0; nth < 40; nth++) change();
-    node.meanwhile = () => void (tools.random() < 0.3 && change());
+    node.meanwhile = () => {
+      if (tools.random() < 0.3) change();
+    };
     const queries = Array.from({ length: 6 }, () => tools.query());
     let held: Awaited<ReturnType<IndexedNode['ask']>>[] = [];
     for (let step = 0; step < 60; step++) {

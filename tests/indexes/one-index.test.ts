@@ -43,7 +43,9 @@ async function outcomes(seeds: number) {
         return effects;
       });
     for (let nth = 0; nth < 40; nth++) change();
-    node.meanwhile = () => void (tools.random() < 0.7 && change());
+    node.meanwhile = () => {
+      if (tools.random() < 0.7) change();
+    };
     for (let step = 0; step < 40; step++) {
       await node.sql({});
       node.evictValues();

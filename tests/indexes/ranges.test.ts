@@ -219,7 +219,9 @@ test('a list that is longer than a prefix gets its index without a look at the o
   }
   unlink(0);
   let slices = 0;
-  node.meanwhile = () => void (++slices === 3 && unlink(4));
+  node.meanwhile = () => {
+    if (++slices === 3) unlink(4);
+  };
   using lookUp = vi.spyOn(node.cache, 'association');
   const within = { from, association: type };
   expect(await node.ask({ ...cheapest, within })).toMatchObject({ reason: null, result: { ids: [2, 6, 8].map(idOf) } });

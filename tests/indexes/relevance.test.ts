@@ -25,9 +25,9 @@ const update = (graph: Graph, input: object) =>
 
 async function search(graph: Pick<Graph, 'query'>, text: string, more = 'orderBy: RELEVANCE') {
   const query = `{ it: searchArticles(text: "${text}", ${more}) { totalCount edges { cursor node { title } } } }`;
-  const { it } = (await graph.query(query)) as {
+  const { it } = await graph.query<{
     it: { totalCount: number; edges: { cursor: string; node: { title: string } }[] };
-  };
+  }>(query);
   return {
     count: it.totalCount,
     titles: it.edges.map(({ node }) => node.title),

@@ -153,7 +153,9 @@ describeWithService('a database', service, (database) => {
     expect(await checkDatabase(fresh, 5_000)).toMatchObject({ level: 'ok' });
     expect((await root.query(`show tables from \`${schema}\``)).rows).toEqual([]);
     await root.query(`create user 'reader'@'%' identified by 'hush'`);
-    onTestFinished(async () => void (await root.query(`drop user 'reader'@'%'`)));
+    onTestFinished(async () => {
+      await root.query(`drop user 'reader'@'%'`);
+    });
     await root.query(`grant select on \`${schema}\`.* to 'reader'@'%'`);
     const reader = new URL(fresh);
     reader.username = 'reader';

@@ -37,7 +37,9 @@ function watch(url: string): readonly SentEvent[] {
   client.subscribe<{ clusterEvents: SentEvent }>(
     { query: subscription },
     {
-      next: ({ data }) => void (data && received.push(data.clusterEvents)),
+      next: ({ data }) => {
+        if (data) received.push(data.clusterEvents);
+      },
       error: (error) =>
         void received.push({ source: `failed: ${JSON.stringify(error)}`, sequence: '0', previous: null }),
       complete: () => undefined,

@@ -91,7 +91,9 @@ async function startOnSmallDisks(nodes: number, env: Readonly<Record<string, str
       return { under: outputTo(`${folder}.output`), env: { ...database } };
     },
     cleanUp: () => folders.forEach((folder) => execFileSync('umount', ['--lazy', folder], { stdio: 'pipe' })),
-    onExit: (_id, exit) => void (exit.code !== 0 && exit.signal !== 'SIGKILL' && exits.push(exit)),
+    onExit: (_id, exit) => {
+      if (exit.code !== 0 && exit.signal !== 'SIGKILL') exits.push(exit);
+    },
   });
   onTestFinished(async () => {
     await cluster.stop();

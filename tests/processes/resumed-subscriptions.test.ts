@@ -25,7 +25,9 @@ test('subscribers get every change in order, despite lost connections and two ki
     const options = { urls: [...urls.slice(nth), ...urls.slice(0, nth)], from: author, type: 'posted' };
     return [followByWebSocket(options), followByServerSentEvents(options)];
   });
-  onTestFinished(async () => void (await Promise.all(followers.map((follower) => follower.stop()))));
+  onTestFinished(async () => {
+    await Promise.all(followers.map((follower) => follower.stop()));
+  });
   writer.start();
   const progress = async (): Promise<void> => {
     const acknowledged = writer.acknowledgedAtMs.length + 50;

@@ -23,7 +23,9 @@ test('a former mailbox stays closed, and first links work at both releases', { t
   const { program } = unpackProgram(readFixture(formerRelease).program);
   const { program: oldest } = unpackProgram(readFixture('files').program);
   const links: string[] = [];
-  const say = (line: string): void => void (line.startsWith('Link for') && links.push(line));
+  const say = (line: string): void => {
+    if (line.startsWith('Link for')) links.push(line);
+  };
   const cluster = new RollingCluster(await startSteadyCluster({ program: oldest, env, overrides: () => ({ say }) }));
   onTestFinished(() => cluster.stop());
   const [first = '', , last = ''] = cluster.urls;

@@ -68,7 +68,9 @@ function matchesOf(scope: DocumentScope, words: readonly string[]): Matches {
   const firstWords = new Map<Document, string>();
   let rows = 0;
   for (const word of words.toSorted(compareValues))
-    rows += scope.visit(word, (document) => void (firstWords.has(document) || firstWords.set(document, word)));
+    rows += scope.visit(word, (document) => {
+      if (!firstWords.has(document)) firstWords.set(document, word);
+    });
   return { firstWords, rows };
 }
 

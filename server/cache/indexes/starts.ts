@@ -153,7 +153,7 @@ export class Starts {
 
   /** Few entities may have such values, wherever they are in the order of the query. */
   #atValue(type: string, condition: IndexCondition, all: Conditions): Start | null {
-    const isRange = isEquality(condition) || isComparison(condition);
+    const isRange = [isEquality, isComparison].some((is) => is(condition));
     if (!isRange || !this.#read.graph.declarations.entities.has(type)) return null;
     const order = ascending(condition);
     const where = all.filter((each) => each === condition || (isComparison(each) && isAbout(each, order)));

@@ -23,7 +23,10 @@ export function idsWithAll(index: WordRead | WordRows, sought: readonly (readonl
   let found: ReadonlySet<EntityId> | undefined;
   for (const beginnings of sought) {
     const [before, next] = [found, new Set<EntityId>()];
-    for (const each of beginnings) index.visitIds(each, (id) => void (before?.has(id) === false || next.add(id)));
+    for (const each of beginnings)
+      index.visitIds(each, (id) => {
+        if (before?.has(id) !== false) next.add(id);
+      });
     found = next;
   }
   return found ?? new Set();

@@ -36,7 +36,7 @@ function leaderWith(table: Clients) {
     asked.push(mutations);
     return { asOfIndex: horizon, values: [], results: [], statements: 1, mutations: mutations.map(recorded) };
   };
-  const deduplicator = new Deduplicator({ cache, keys, storeReads: { read } as StoreReads });
+  const deduplicator = new Deduplicator({ cache, keys, storeReads: { read } });
   const find = async (client?: string): Promise<string> => {
     const key = new SentKey('order', client);
     let decision = deduplicator.check(key);

@@ -45,9 +45,13 @@ export class SentKey {
 export class Deduplicator {
   readonly #cache: GraphCache;
   readonly #keys: KeyMemory;
-  readonly #storeReads: StoreReads;
+  readonly #storeReads: Pick<StoreReads, 'read'>;
 
-  constructor(options: { readonly cache: GraphCache; readonly keys: KeyMemory; readonly storeReads: StoreReads }) {
+  constructor(options: {
+    readonly cache: GraphCache;
+    readonly keys: KeyMemory;
+    readonly storeReads: Pick<StoreReads, 'read'>;
+  }) {
     this.#cache = options.cache;
     this.#keys = options.keys;
     this.#storeReads = options.storeReads;

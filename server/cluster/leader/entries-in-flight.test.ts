@@ -1,12 +1,28 @@
 import { describe, expect, test } from 'vitest';
+import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
+import { ManualClock } from '../testing/manual-clock.ts';
+import { SentKey } from './deduplicator.ts';
 import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
-import type { PendingCommand } from './pending-command.ts';
+import { PendingCommand } from './pending-command.ts';
+
+const request = {
+  idempotencyKey: 'key',
+  hash: '',
+  command: { operations: [] },
+} as const;
+const pending = new PendingCommand({
+  request,
+  key: new SentKey(request.idempotencyKey),
+  pinned: new PinnedValues(new GraphCache({ bytesMax: 1_000_000, horizon: 0 as LogIndex })),
+  clock: new ManualClock(),
+});
 
 const entry = (index: number, commands: number, more: Partial<EntryInFlight> = {}): EntryInFlight => ({
   index: index as LogIndex,
   term: 1 as Term,
-  commands: Array.from({ length: commands }, () => ({}) as PendingCommand),
+  commands: Array.from({ length: commands }, () => pending),
   changes: { records: [], time: 1_000, futureUntil: 0 },
   bytes: 100,
   appendedAt: 0,

@@ -12,7 +12,6 @@ import { scaled } from '#consensus/collections/testing/scale.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { Expiry } from './key-expiry.ts';
 import { KeyMemory } from './key-memory.ts';
-import type { StoreReads } from './store-reads.ts';
 import { Batch } from './batch.ts';
 import { Deduplicator, SentKey } from './deduplicator.ts';
 
@@ -46,7 +45,11 @@ class Node {
     this.keys = new KeyMemory({ self, cache: this.cache, clock, idempotencyKeyMs: day, recentKeysMax: 10 });
     this.expiry = new Expiry({ self, keys: this.keys, idempotencyKeyMs: day });
     // The test itself answers for the table.
-    this.deduplicator = new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads });
+    this.deduplicator = new Deduplicator({
+      cache: this.cache,
+      keys: this.keys,
+      storeReads: { read: () => expect.unreachable() },
+    });
   }
 
   apply(entry: LoggedEntry): void {

@@ -22,7 +22,6 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { type OwnEntries, BackgroundWork } from './background-work.ts';
 import { LogRetention } from './log-retention.ts';
-import type { StoreReads } from './store-reads.ts';
 import { Deduplicator } from './deduplicator.ts';
 import { KeyMemory } from './key-memory.ts';
 import { LeaderQueue } from './leader-queue.ts';
@@ -73,12 +72,16 @@ class Bench {
       },
       raftStatus: this.raftStatus,
       keys: this.keys,
-      deduplicator: new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
+      deduplicator: new Deduplicator({
+        cache: this.cache,
+        keys: this.keys,
+        storeReads: { read: () => expect.unreachable() },
+      }),
       retention: this.retention,
       fullDisks: this.fullDisks,
       // Every key is absent in an empty database.
       fills: { load: this.#load, query: () => Promise.reject(new Error('no command here needs a query')) },
-      storeReads: {} as StoreReads,
+      storeReads: { isUnavailable: false },
       clock: this.clock,
       progress: this.progress,
       limits: { batchCommandsMax: 100, batchBytesMax: 1_000_000, queueCommandsMax: 4 },

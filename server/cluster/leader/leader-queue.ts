@@ -43,7 +43,7 @@ interface LeaderQueueOptions
   readonly indexes?: LeaderState['indexes'];
   readonly retention: LogRetention;
   readonly fullDisks: Pick<FullDisks, 'refusesWrites'>;
-  readonly storeReads: StoreReads;
+  readonly storeReads: Pick<StoreReads, 'isUnavailable'>;
   readonly limits: {
     readonly batchCommandsMax: number;
     readonly batchBytesMax: number;

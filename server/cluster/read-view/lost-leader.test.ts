@@ -5,7 +5,6 @@ import { requestFailed, type LinkState } from '#consensus/transport/links.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import type { StoreReads } from '../leader/store-reads.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
@@ -43,7 +42,13 @@ class Follower {
       cache: this.#cache,
       raftStatus: this.#watch,
       progress: new AppliedProgress(clock, 0 as LogIndex),
-      storeReads: {} as StoreReads,
+      storeReads: {
+        read: () => expect.unreachable(),
+        reached: () => expect.unreachable(),
+        isUnavailable: false,
+        materialized: 0 as LogIndex,
+        statements: 0,
+      },
       clock,
       electionMsMax,
       isSingle: () => false,

@@ -439,8 +439,9 @@ test.each([
       return id;
     });
   const older = isLoaded ? grow(1_500) : [];
-  bench.meanwhile = () =>
-    void (isLoaded && bench.toggle(older[(bench.keys.size * 7) % older.length] ?? bench.create(), [1]));
+  bench.meanwhile = () => {
+    if (isLoaded) bench.toggle(older[(bench.keys.size * 7) % older.length] ?? bench.create(), [1]);
+  };
   const cache = await bench.start(100_000);
   const all = [...people, ...older, ...grow(isLoaded ? 300 : 1_800)];
   cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });

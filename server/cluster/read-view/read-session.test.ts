@@ -90,7 +90,7 @@ function gateOf({
     touched: new LastTouched(1_000),
     indexes: {} as NodeIndexes,
     schema,
-    fills: {} as Fills,
+    fills: { load: () => expect.unreachable(), query: () => expect.unreachable() },
     progress,
     clock,
     willArrive,

@@ -29,6 +29,8 @@ test('a read waits for a missing value, and runs once', async () => {
 
 test('a read that has left its index runs again', async () => {
   const node = coldNode();
-  node.state.beforeFill = () => void node.state.appliedIndex++;
+  node.state.beforeFill = () => {
+    node.state.appliedIndex++;
+  };
   expect(await missesAt(node)).toEqual([true, false]);
 });

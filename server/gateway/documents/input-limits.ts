@@ -103,7 +103,7 @@ export const repeatedVariables = oncePer((document: DocumentNode): ReadonlyMap<s
 
 /** The same limits for what is written in a document. Its tokens are limited already, and so the number of its values. */
 export function literalLimitErrors(document: DocumentNode): readonly GraphQLError[] {
-  let error: GraphQLError | null = null;
+  let error = null as GraphQLError | null;
   let depth = 0;
   const fields: string[] = [];
   const text = ({ value }: { readonly value: string }): void => {

@@ -4,7 +4,9 @@ import { assert, iterator, nat, property } from 'fast-check';
 import { buildSchema, execute, getOperationAST, parse, type OperationDefinitionNode } from 'graphql';
 import { expect, test, vi } from 'vitest';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
-import type { OperationContext } from '../operation/operation-context.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
+import { TestGateway } from '../testing/test-gateway.ts';
+import { OperationContext } from '../operation/operation-context.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';
 import { Reader } from '../context/reader.ts';
 
@@ -16,6 +18,14 @@ const selection = (depth: number): string =>
     : `{ number ${['may', 'must', 'loose', 'strict', 'either'].map((name) => `${name} ${selection(depth - 1)}`).join(' ')} }`;
 const document = parse(selection(3));
 const program = compileOperation(schema, document, getOperationAST(document) as OperationDefinitionNode);
+// Values without resolvers read nothing of the context but its reader.
+const contextParts = {
+  service: new TestGateway().node,
+  declarations: readNodeSchema().declarations,
+  moduleServices: [],
+  session: null,
+  request: { requestId: 'r', signal: new AbortController().signal },
+};
 
 function tree(depth: number, isMissing: () => boolean): object {
   const number = isMissing() ? null : depth;
@@ -33,8 +43,7 @@ test('a value that fails in a later time slice makes the same values null', asyn
       const right = await execute({ schema, document, rootValue });
       let nowMs = performance.now();
       using _clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += draw(7)));
-      // Values without resolvers read nothing else of the context.
-      const context = { unfiltered: new Reader(null) } as OperationContext;
+      const context = new OperationContext({ ...contextParts, reader: new Reader(null) });
       const started = program.start({ rootValue, context, variableValues: {}, parts: null });
       if (!(started instanceof StartedProgram)) throw new Error('the operation has no variables');
       const made = await started.run(() => (seen.interrupted += 1));

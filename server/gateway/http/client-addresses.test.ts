@@ -1,5 +1,4 @@
 /** Goal: behind trusted proxies, each client is identified by its real address and cannot claim another one. */
-import type { IncomingMessage } from 'node:http';
 import { expect, test } from 'vitest';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
 import { ClientAddresses } from './client-addresses.ts';
@@ -8,7 +7,7 @@ const addresses = new ClientAddresses(['10.0.0.0/8', '192.168.1.1', 'fd00::/8'])
 
 function from(remoteAddress: string | undefined, forwarded?: string | string[], of = addresses): string | undefined {
   const headers = forwarded === undefined ? {} : { 'x-forwarded-for': forwarded };
-  return of.of({ headers, socket: { remoteAddress } } as IncomingMessage);
+  return of.of({ headers, socket: { remoteAddress } });
 }
 
 test.each([

@@ -2,6 +2,10 @@ import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import { ownCopy } from '#server/graph/heap-bytes.ts';
 
+interface AddressedRequest extends Pick<IncomingMessage, 'headers'> {
+  readonly socket: Pick<IncomingMessage['socket'], 'remoteAddress'>;
+}
+
 /** At most this many entries of `X-Forwarded-For` are examined, from the last one backwards. */
 const proxiesMax = 32;
 
@@ -27,7 +31,7 @@ export class ClientAddresses {
    * Undefined once the connection is closed. Each proxy appends the IP address that it received the request from. So the last IP address that is
    * not a trusted proxy is the client's.
    */
-  of({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): string | undefined {
+  of({ headers, socket }: AddressedRequest): string | undefined {
     const peer = socket.remoteAddress;
     if (this.#proxies === null || peer === undefined || !this.isProxy(peer)) return peer;
     const forwarded = headers['x-forwarded-for'];

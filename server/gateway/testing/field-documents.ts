@@ -38,7 +38,7 @@ export function fieldDocuments(schema: GraphQLSchema): readonly FieldDocument[] 
   const documents: FieldDocument[] = [];
   const reached = new Set<GraphQLObjectType>();
   for (const operation of ['query', 'mutation', 'subscription'] as const) {
-    const root = schema.getRootType(operation as Parameters<GraphQLSchema['getRootType']>[0]);
+    const root = schema.getRootType(operation);
     if (!root) continue;
     const ways = new Map<GraphQLObjectType, Wrap>([[root, (selection) => selection]]);
     // Entries that are added to a Map during its iteration are visited, too.

@@ -79,7 +79,9 @@ export async function serveGateway(
     counters: {
       ...noCounters,
       error: (code: string) => void errorCodes.push(code),
-      liveQueryPolled: () => void counted.polls++,
+      liveQueryPolled: () => {
+        counted.polls++;
+      },
     },
     tracing: null,
     deliver: (delivery: Delivery) => void deliveries.push(delivery),

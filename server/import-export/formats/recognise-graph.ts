@@ -40,7 +40,9 @@ async function beginningOf(lines: AsyncIterable<readonly string[]>) {
     while (read.length > 0) yield read.shift() ?? [];
     yield* { [Symbol.asyncIterator]: () => rest };
   };
-  const close = async (): Promise<void> => void (await rest.return?.());
+  const close = async (): Promise<void> => {
+    await rest.return?.();
+  };
   return { sample: read.flat().slice(0, sampleLinesMax), lines: all(), close };
 }
 

@@ -77,7 +77,7 @@ test('only the answer is passed on, and only to a page that is allowed and regis
 });
 
 test('a key in a variable has its line breaks as \\n', () => {
-  const line = String(privateKey.export({ type: 'pkcs8', format: 'pem' })).replaceAll('\n', '\\n');
+  const line = privateKey.export({ type: 'pkcs8', format: 'pem' }).replaceAll('\n', '\\n');
   const { openId } = settings({ INSTAFACE_OIDC_SECRET_FILE: '', INSTAFACE_OIDC_SECRET: line });
   expect(openId?.[0]?.key).toEqual({ id: 'k1', owner: 'team' });
 });

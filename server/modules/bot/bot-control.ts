@@ -85,8 +85,10 @@ export class SharedBotControl extends BotControl {
   constructor(channel: BroadcastChannel) {
     super();
     this.#passOn = channel.postMessage.bind(channel);
-    channel.onmessage = ({ data }: { readonly data: Message }) =>
-      void ('report' in data ? super.report(data.report) : this.adopt(data.settings));
+    channel.onmessage = ({ data }: { readonly data: Message }) => {
+      if ('report' in data) super.report(data.report);
+      else this.adopt(data.settings);
+    };
   }
 
   override report(report: BotReport): BotSettings | null {

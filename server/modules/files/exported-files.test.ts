@@ -13,11 +13,9 @@ test('the download of an export goes on while bytes arrive, and ends after a min
     return new Response(readable);
   });
   const [origin, onError] = ['http://127.0.0.1:1', vi.fn<(error: unknown) => void>()];
-  const ended = fetchFile(
-    connect([origin]),
-    { origin, address: `pictures/${'a'.repeat(43)}` },
-    async (parts) => void (await buffer(parts)),
-  ).catch(onError);
+  const ended = fetchFile(connect([origin]), { origin, address: `pictures/${'a'.repeat(43)}` }, async (parts) => {
+    await buffer(parts);
+  }).catch(onError);
   for (let part = 0; part < 5; part++) {
     await node.write(Uint8Array.of(part));
     await vi.advanceTimersByTimeAsync(50_000);

@@ -48,7 +48,9 @@ it('reads nothing between being closed and being opened again', async () => {
 it('tells a statement that is too large from other failures', async () => {
   const memory = new MemoryEngine();
   const thread = new SqliteThread({ file: ':memory:', use: 'write', timeoutMs: 60_000, lockWaitMs: 1_000 });
-  onTestFinished(async () => void (await Promise.all([memory.close(), thread.close()])));
+  onTestFinished(async () => {
+    await Promise.all([memory.close(), thread.close()]);
+  });
   for (const send of [
     (sql: string) => memory.read([[{ sql, parameters: [] }]]),
     (sql: string) => thread.execute(sql, []),

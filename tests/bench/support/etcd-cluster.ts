@@ -50,7 +50,9 @@ export async function startEtcd(program: string): Promise<WrittenCluster> {
       };
     },
     pids: () => new Map(members.map(({ name, server }) => [name, server.pid ?? 0])),
-    stop: async () => void (await Promise.all(members.map(({ server }) => server.stop()))),
+    stop: async () => {
+      await Promise.all(members.map(({ server }) => server.stop()));
+    },
   };
 }
 

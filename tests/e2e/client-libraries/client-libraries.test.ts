@@ -160,7 +160,9 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     const query = gql('query ($id: ID!) @live { user(id: $id) { statuses { nodes { text } } } }');
     const variables = { id: author };
     const texts: string[] = [];
-    const show = ({ data }: { readonly data?: unknown }): void => void (data && texts.push(textsOf(data).join()));
+    const show = ({ data }: { readonly data?: unknown }): void => {
+      if (data) texts.push(textsOf(data).join());
+    };
     const watching =
       library === 'urql'
         ? clients.urql.query(query, variables).subscribe(show)

@@ -130,7 +130,8 @@ export const readSteps = {
           const [answer, other] = [run.graph, run.graph.under(app)].map((graph) => answerIn(graph, client, query));
           if (client().isRefused || isDeepStrictEqual(answer, other)) continue;
           run.noteRead(client(), query);
-          return void (await run.read(client, query, { node: draws.below(3) }));
+          await run.read(client, query, { node: draws.below(3) });
+          return;
         }
       throw new NotApplicable();
     },

@@ -151,7 +151,7 @@ function startProcess(
   const founded = initialLog(recovered, { members: options.founders, joined });
   const cache = new GraphCache({ bytesMax: profile.cacheBytesMax, horizon: founded.mark.index });
   const peers = new Map(options.founders.map((peer) => [peer, { host: peer, port: 1 }]));
-  let driver: RaftDriver | null = null;
+  let driver = null as RaftDriver | null;
   const raft: InstafaceNodeOptions['raft'] = ({ events, send }) => {
     driver = new RaftDriver({
       core: coreOf(options, founded),

@@ -239,7 +239,9 @@ export class World {
           const { driver } = node;
           this.seen.writesWithoutSpace += 1;
           // The process may have ended meanwhile.
-          const again = (): void => void (node.isUp && node.driver === driver && retry());
+          const again = (): void => {
+            if (node.isUp && node.driver === driver) retry();
+          };
           this.plan(3 * profile.tickUs, { node: at, label: 'write is tried again' }, again);
         },
       });

@@ -81,7 +81,7 @@ export class ObservingClients {
     const handle = `h${random.chance(0.2) ? random.between(1, this.#names) : this.#names}`;
     const create = { kind: 'create-entity', type: 'User', properties: { handle, name: handle } } as const;
     const invoke = performance.now();
-    let id: EntityId | null = null;
+    let id = null as EntityId | null;
     const index = await this.#send(random, create, ([created]) => {
       id = created?.id ?? null;
     });

@@ -31,15 +31,23 @@ export async function mysqlContainer(): Promise<DatabaseService> {
     url,
     origin: 'container',
     faults: {
-      kill: async () => void (await engine.kill()),
+      kill: async () => {
+        await engine.kill();
+      },
       restart: async () => {
         await engine.start();
         await waitFor('MySQL to answer again', () => serverAnswers(url), 60_000);
       },
-      pause: async () => void (await engine.pause()),
-      resume: async () => void (await engine.unpause()),
+      pause: async () => {
+        await engine.pause();
+      },
+      resume: async () => {
+        await engine.unpause();
+      },
     },
-    stop: async () => void (await container.stop()),
+    stop: async () => {
+      await container.stop();
+    },
   });
   return service;
 }
@@ -64,11 +72,15 @@ export async function redisContainer(): Promise<RedisService> {
     kind: 'redis',
     name: 'Redis 8 (container)',
     url: container.getConnectionUrl(),
-    kill: async () => void (await engine.kill()),
+    kill: async () => {
+      await engine.kill();
+    },
     restart: async () => {
       await engine.start();
       await waitFor('Redis to answer again', () => answersPing(container.getConnectionUrl()), 30_000);
     },
-    stop: async () => void (await container.stop()),
+    stop: async () => {
+      await container.stop();
+    },
   };
 }
