@@ -1,5 +1,5 @@
 # One image for nodes, bot and tools. The first stage compiles the program and the web client; the second holds what runs.
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json ./
 # The bundler's own program is an optional package. Without scripts: they would build what is not copied yet.
@@ -9,7 +9,7 @@ RUN node --disable-warning=ExperimentalWarning server/build/build.ts program cli
   mkdir sdl && cp --parents server/modules/*/*.graphql sdl && \
   mkdir native && cp -r node_modules/sharp node_modules/@img node_modules/detect-libc node_modules/semver native
 
-FROM node:24-slim
+FROM node:26-slim
 WORKDIR /app
 # As server/command-line/start/node-process.ts has them, which says why: memory stays near what the caches hold. They follow the limit of the container.
 ENV INSTAFACE_DATA=/data NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_COMPILE_CACHE=/app/.cache/compiled NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"

@@ -12,9 +12,9 @@ test.each([
   [
     'a field that is gone',
     'type Query { user(id: ID): User } type User { name: String! }',
-    /FIELD_REMOVED: Query\.old/,
+    /FIELD_REMOVED: Field Query\.old/,
   ],
-  ['a field that may be null now', baseline.replace('String!', 'String'), /FIELD_CHANGED_KIND: User\.name/],
+  ['a field that may be null now', baseline.replace('String!', 'String'), /FIELD_CHANGED_KIND: Field User\.name/],
   ['an argument that is asked for now', baseline.replace('id: ID', 'id: ID!'), /ARG_CHANGED_KIND: .*id/],
 ])('%s is refused, unless it is listed', (_what, schema, change) => {
   const { refused } = breakingChanges({ baseline, schema, accepted: '# nothing' });

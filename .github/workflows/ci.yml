@@ -22,7 +22,7 @@ jobs:
     timeout-minutes: 180
     # .ci/run installs Debian's packages. The fault tests need root, namespaces and loop devices.
     container:
-      image: node:24-trixie
+      image: node:26-trixie
       options: --privileged --init
       volumes: [/var/lib/docker]
     env:
@@ -52,7 +52,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest]
-        node: [22, 24]
+        node: [22, 26]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

@@ -1,5 +1,5 @@
 # One image for all nodes: Instaface, the schema, the functions and their packages, and the pages.
-FROM node:24-slim AS base
+FROM node:26-slim AS base
 # The folder that `npm run build` writes your pages to, such as "web/dist". Leave it empty if the app has no pages.
 ENV INSTAFACE_PAGES=""
 WORKDIR /app

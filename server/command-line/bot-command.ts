@@ -28,7 +28,7 @@ export async function botCommand(command: BotCommand): Promise<void> {
   if (command.json) process.stdout.write(`${JSON.stringify(counters)}\n`);
   else if (!command.quiet) process.stdout.write(`\n${describe(counters)}\n`);
   // An open channel to a supervisor would keep this process alive.
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
 }
 
 function describe({ sent, committed, refused, retried, replayed, unanswered }: BotCounters): string {

@@ -15,5 +15,5 @@ test.each([
   const answer = confirmByTyping('recover', { input, output });
   input.write(typed);
   expect(await answer).toBe(isConfirmed);
-  expect(String(output.read())).toMatch(/Type «recover» to continue: [\s\S]*\n$/);
+  expect(String(output.read(output.readableLength))).toMatch(/Type «recover» to continue: [\s\S]*\n$/);
 });

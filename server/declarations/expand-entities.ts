@@ -129,7 +129,7 @@ const extendedKinds: Readonly<Record<TypeExtensionNode['kind'], TypeDefinitionNo
 /** The lists that definitions and extensions may have. */
 const listNames = ['interfaces', 'fields', 'values', 'types', 'directives'] as const;
 
-type DefinitionLists = Partial<Record<(typeof listNames)[number], readonly unknown[]>>;
+type DefinitionLists = Partial<Record<(typeof listNames)[number], readonly unknown[] | undefined>>;
 
 /** Adds the content of extensions to the types that they extend, across all files. Returns the object types first. */
 function mergeExtensions(

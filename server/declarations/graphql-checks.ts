@@ -8,10 +8,13 @@ import {
   GraphQLError,
   introspectionTypes,
   isEnumType,
+  isInputType,
+  validateInputLiteral,
+  typeFromAST,
   isTypeDefinitionNode,
 } from 'graphql';
-import { Kind, print, specifiedDirectives, specifiedScalarTypes, validateSchema, valueFromAST, visit } from 'graphql';
-import type { DocumentNode, GraphQLSchema, GraphQLType } from 'graphql';
+import { Kind, specifiedDirectives, specifiedScalarTypes, validateSchema, coerceInputLiteral, visit } from 'graphql';
+import type { DirectiveNode, DocumentNode, GraphQLSchema, GraphQLType } from 'graphql';
 import { suggestionList } from 'graphql/jsutils/suggestionList.js';
 import { KnownDirectivesRule } from 'graphql/validation/rules/KnownDirectivesRule.js';
 import { KnownTypeNamesRule } from 'graphql/validation/rules/KnownTypeNamesRule.js';
@@ -21,6 +24,7 @@ import { SDLValidationContext, type SDLValidationRule } from 'graphql/validation
 import { propertyKinds } from '#server/graph/declarations.ts';
 import { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, locationOf } from './type-nodes.ts';
+import { valueText } from './input-values.ts';
 
 /** `broken`: types whose definitions could not be parsed, so that references to them are no further errors. `scalars`: those of modules. */
 export function sdlErrors(
@@ -69,13 +73,40 @@ function adviceOnDirective(directive: string, { definitions }: DocumentNode): st
   return ` There are ${names.toSorted().join(', ')}.`;
 }
 
-/** Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil. */
-export function checkTypes(typeDefs: DocumentNode): void {
+/**
+ * Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil.
+ * Returns the schema without what has no effect, but graphql-js would refuse. Released apps may have that.
+ */
+export function checkedTypes(written: DocumentNode): DocumentNode {
   const errors = new SchemaErrors();
+  const typeDefs = visit(written, { Directive: (node) => (isIdleDeprecation(node) ? null : undefined) });
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
-  for (const error of [...validateSchema(schema), ...wrongArguments(typeDefs, schema)])
-    errors.addError(error, adviceOnField(error, typeDefs));
+  const found = [...validateSchema(schema), ...wrongArguments(typeDefs, schema)];
+  for (const error of found)
+    if (!invalidDefault.test(error.message) && !deprecatedInOneType.test(error.message))
+      errors.addError(error, adviceOnField(error, typeDefs));
   errors.end();
+  return found.some(({ message }) => invalidDefault.test(message))
+    ? withoutInvalidDefaults(typeDefs, schema)
+    : typeDefs;
+}
+
+const invalidDefault = /^\S+ has invalid default value/;
+const deprecatedInOneType = /^Interface field \S+ is not deprecated, so /;
+
+function isIdleDeprecation({ name, arguments: given = [] }: DirectiveNode): boolean {
+  return name.value === 'deprecated' && given.some(({ value }) => value.kind === Kind.NULL);
+}
+
+function withoutInvalidDefaults(typeDefs: DocumentNode, schema: GraphQLSchema): DocumentNode {
+  return visit(typeDefs, {
+    InputValueDefinition({ defaultValue, ...node }) {
+      const type = typeFromAST(schema, node.type);
+      const errors: GraphQLError[] = [];
+      if (defaultValue && isInputType(type)) validateInputLiteral(defaultValue, type, (error) => errors.push(error));
+      return errors.length === 0 ? undefined : node;
+    },
+  });
 }
 
 /** If a field has another type than in its interface, the nodes of the error are these two types. */
@@ -99,8 +130,8 @@ function wrongArguments(typeDefs: DocumentNode, schema: GraphQLSchema): readonly
       for (const argument of given) {
         const type = declared.find((each) => each.name === argument.name.value)?.type;
         const wanted = type === undefined ? null : valuesOf(type);
-        if (type === undefined || wanted === null || valueFromAST(argument.value, type) !== undefined) continue;
-        const message = `${argument.name.value} of @${name.value} must be ${wanted}, not ${print(argument.value)}`;
+        if (type === undefined || wanted === null || coerceInputLiteral(argument.value, type) !== undefined) continue;
+        const message = `${argument.name.value} of @${name.value} must be ${wanted}, not ${valueText(argument.value)}`;
         errors.push(new GraphQLError(message, { nodes: argument }));
       }
     },

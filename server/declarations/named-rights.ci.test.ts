@@ -126,7 +126,7 @@ test.each([
   ['@right(name: "a", who: ["target"])', 'Post has no association target'],
   ['@right(name: "a", who: ["author"], where: { size: { eq: 1 } })', 'where of @right is invalid'],
   ['@right(name: "a", who: null)', 'who of @right must be a list'],
-  ['@right(name: "a")', '"who"'],
+  ['@right(name: "a")', '"@right(who:)"'],
   ['@right(name: "a b", who: [])', 'name of @right must be a word'],
   ['@right(name: "createGroup", who: [])', 'is the name of a mutation'],
   ...['read', 'create', 'update', 'delete', 'write', 'add', 'remove', 'call'].map((name): [string, string] => [

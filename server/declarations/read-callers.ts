@@ -1,6 +1,6 @@
 /** Reads the argument `caller` of `@access`, `@deny` and `@right`, and the rules of actions, which ask only about the caller. */
 import { anyPerson } from '#server/graph/rules/client-conditions.ts';
-import { Kind, print } from 'graphql';
+import { Kind } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
 import { isForAll, mapValues, noRule } from '#server/graph/rules/access-rules.ts';
@@ -15,6 +15,7 @@ import type { SchemaErrors } from './schema-errors.ts';
 import { accessOf, directiveValue, locationOf } from './type-nodes.ts';
 import { asFormerCondition } from '#server/graph/query/former-texts.ts';
 import type { RuleContext } from './rule-paths.ts';
+import { valueText } from './input-values.ts';
 
 /** It asks about the account, unless the type of people has a field of this name. */
 const ofAccount = 'hasConfirmedEmail';
@@ -56,7 +57,7 @@ export class CallerReader {
   of(directive: ConstDirectiveNode): Pick<Clause, 'text' | 'caller'> {
     const value = directiveValue(directive, 'caller');
     if (value === undefined) return { text: '' };
-    const text = ` if the caller has ${print(value)}`;
+    const text = ` if the caller has ${valueText(value)}`;
     try {
       const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
       if (stated.where.some(namesIds))
@@ -115,7 +116,7 @@ export class CallerReader {
         return { caller: anyPerson({ isOfDenial: directive.name.value === 'deny' }), ...everybody, text: who + text };
       const problem =
         who === 'signedIn' ? needsSubject : 'is not "everybody" or "signedIn": for only operators, state call: []';
-      errors.add(node, `call: ${print(node)} ${problem}`);
+      errors.add(node, `call: ${valueText(node)} ${problem}`);
       return [];
     });
   }

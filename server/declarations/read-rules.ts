@@ -26,6 +26,7 @@ import { statementsOfRights, type RightStatement } from './named-rights.ts';
 import { RulePaths, type Ends, type RuleContext } from './rule-paths.ts';
 import { warnOfRules } from './rule-warnings.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
+import { valueText } from './input-values.ts';
 
 type Objects = RuleContext['objects'];
 type Declared = RuleContext['declared'];
@@ -358,7 +359,7 @@ class RuleReader {
   ): Pick<Clause, 'text' | 'where'> {
     const value = directiveValue(directive, argument);
     if (value === undefined || value.kind === Kind.NULL) return { text: '', where: [] };
-    const text = ` ${argument} ${print(value)}`;
+    const text = ` ${argument} ${valueText(value)}`;
     try {
       if (typesIn(type).length > 1)
         throw new GraphError(

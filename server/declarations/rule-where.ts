@@ -1,5 +1,5 @@
 /** Reads the `where` of a rule or of a computed property, as that of a query is read. */
-import { buildASTSchema, coerceInputValue, isInputObjectType, isObjectType, Kind, valueFromASTUntyped } from 'graphql';
+import { buildASTSchema, isInputObjectType, isObjectType, Kind, valueFromASTUntyped } from 'graphql';
 import type {
   ConstValueNode,
   DocumentNode,
@@ -19,6 +19,7 @@ import { namesClient } from '#server/graph/rules/client-conditions.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { fieldsIn, filterableIn, type FilteredList } from './filterable.ts';
+import { coercedInput } from './input-values.ts';
 import { directiveOf, namedType } from './type-nodes.ts';
 import { inputsOf } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
@@ -67,7 +68,7 @@ export class RuleWhere {
     if (value.kind !== Kind.OBJECT || !isInputObjectType(filter))
       throw invalid('it must be an object, such as { isDraft: { eq: false } }');
     // The input type has checked its form.
-    const where = coerceInputValue(valueFromASTUntyped(value), filter, (path, _, { message }) => {
+    const where = coercedInput(valueFromASTUntyped(value), filter, (message, path) => {
       throw invalid(
         `${path.length === 0 ? '' : `at ${path.join('.')}: `}${message} Conditions are about associations, and properties with @index.`,
       );
@@ -120,7 +121,7 @@ export class RuleWhere {
 function built(typeDefs: DocumentNode): GraphQLSchema | null {
   try {
     const schema = buildASTSchema(typeDefs, { assumeValid: true });
-    Object.assign(schema.getType('DateTime') ?? {}, { parseValue: checkedTime });
+    Object.assign(schema.getType('DateTime') ?? {}, { coerceInputValue: checkedTime });
     return schema;
   } catch {
     return null;

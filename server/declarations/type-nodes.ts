@@ -23,7 +23,7 @@ function copyAt(loc: Location, part: unknown): unknown {
 
 /** The node's directive of this name, if it has one. */
 export function directiveOf(
-  node: { readonly directives?: readonly ConstDirectiveNode[] },
+  node: { readonly directives?: readonly ConstDirectiveNode[] | undefined },
   name: string,
 ): ConstDirectiveNode | undefined {
   return node.directives?.find((directive) => directive.name.value === name);

@@ -176,13 +176,13 @@ export async function start(options: StartOptions = {}): Promise<Graph> {
 
 const nodeVersionMin = { major: 22, minor: 18 };
 
-/** npm installs a Node 24 with the package, which its scripts use. A program that was started otherwise may run on an older one. */
+/** npm installs a Node 26 with the package, which its scripts use. A program that was started otherwise may run on an older one. */
 function refuseOldNode(): void {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const { major: majorMin, minor: minorMin } = nodeVersionMin;
   if (major > majorMin || (major === majorMin && minor >= minorMin)) return;
   const message =
-    `start() needs Node ${majorMin}.${minorMin} or newer, and this is ${process.version}. npm has installed Node 24 with this package on ` +
+    `start() needs Node ${majorMin}.${minorMin} or newer, and this is ${process.version}. npm has installed Node 26 with this package on ` +
     'Linux (x64, arm64): start the program as an npm script, or with npx node';
   throw Object.assign(new Error(message), { code: 'NODE_TOO_OLD' });
 }

@@ -89,7 +89,7 @@ function scalarOf(value: unknown, type: string, path: string): unknown {
   }
   try {
     const written = type === 'DateTime' && typeof value === 'number' ? new Date(value).toJSON() : value;
-    return scalars[type]?.parseValue?.(written) ?? value;
+    return scalars[type]?.coerceInputValue?.(written) ?? value;
   } catch (error) {
     throw error instanceof GraphQLError ? new GraphError('BAD_INPUT', `${path}: ${error.message}`) : error;
   }
@@ -102,7 +102,7 @@ export function checkedLeaf(value: unknown, type: string, path: string, known: K
   if (names !== undefined && !names.some((name) => name === value))
     throw new GraphError('BAD_INPUT', `${path} must be one of ${names.join(', ')}`);
   try {
-    return scalar === undefined ? scalarOf(value, type, path) : scalar.parseValue(value);
+    return scalar === undefined ? scalarOf(value, type, path) : scalar.coerceInputValue(value);
   } catch (error) {
     if (!(error instanceof GraphQLError)) throw error;
     throw new GraphError('BAD_INPUT', `${path} must have the type ${type}, and is ${describe(value)}`);

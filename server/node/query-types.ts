@@ -1,5 +1,5 @@
 /** The declarations with which gql.tada types the queries of an app. The program itself does not need them. */
-import { buildASTSchema, introspectionFromSchema, isScalarType, type DocumentNode } from 'graphql';
+import { buildASTSchema, introspectionFromSchema, isScalarType, Kind, type DocumentNode } from 'graphql';
 
 /** All other scalars are strings in JSON. */
 const scalarTypes: Readonly<Record<string, string>> = {
@@ -17,7 +17,11 @@ const scalarTypesOfFunctions = { ...scalarTypes, JSON: 'any', JSONObject: 'Recor
 const unusedKeys: ReadonlySet<string> = new Set(['args', 'isDeprecated', 'deprecationReason']);
 
 export function queryTypes(typeDefs: DocumentNode): string {
-  const schema = buildASTSchema(typeDefs, { assumeValid: true });
+  // graphql-js does not introspect a schema that has `@defer`.
+  const definitions = typeDefs.definitions.filter(
+    (each) => each.kind !== Kind.DIRECTIVE_DEFINITION || each.name.value !== 'defer',
+  );
+  const schema = buildASTSchema({ ...typeDefs, definitions }, { assumeValid: true });
   const { __schema } = introspectionFromSchema(schema, { descriptions: false });
   const scalars = Object.values(schema.getTypeMap()).filter(isScalarType);
   const typesOfScalars = (types: typeof scalarTypes): string =>

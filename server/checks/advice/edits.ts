@@ -1,9 +1,10 @@
 /** The edits that can be advised, and their trial on a copy of the schema. */
-import { Kind, parse, print } from 'graphql';
+import { Kind, parse } from 'graphql';
 import type { ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { directiveOf, directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
+import { valueText } from '#server/declarations/input-values.ts';
 
 /** An edit of the rules. */
 export type Edit =
@@ -102,7 +103,13 @@ function directivesAfter(node: Editable, edit: Edit | NameEdit): Directives {
   const kept = written?.arguments?.filter(({ name }) => name.value === 'onDelete' || name.value === 'properties');
   return [
     ...directives.filter((each) => each !== written),
-    ...parseDirectives(namesText(edit, kept?.map(print)), node),
+    ...parseDirectives(
+      namesText(
+        edit,
+        kept?.map(({ name, value }) => `${name.value}: ${valueText(value)}`),
+      ),
+      node,
+    ),
   ];
 }
 
@@ -121,7 +128,7 @@ function edited(directive: ConstDirectiveNode, edit: Exclude<Edit, { kind: 'prot
   const lists = listsOf(directive, grant);
   const paths = lists.get(right);
   if (!paths?.includes(grant.path) || !hasConditionsOf(directive, grant)) return [directive];
-  const others = new Map(directive.arguments?.map((each) => [each.name.value, print(each.value)]));
+  const others = new Map(directive.arguments?.map((each) => [each.name.value, valueText(each.value)]));
   for (const each of rightsIn(directive)) others.delete(each);
   if (edit.kind === 'inline-where') others.delete('where');
   const instead = edit.kind === 'replace' ? edit.paths : edit.kind === 'inline-where' ? [edit.path] : [];
@@ -153,7 +160,7 @@ function hasConditionsOf(directive: ConstDirectiveNode, { conditions, right }: S
   const words = { where: 'where', caller: 'if the caller has', ...(right === 'update' && { after: 'after' }) };
   const texts = Object.entries(words).map(([argument, word]) => {
     const value = directiveValue(directive, argument);
-    return value ? ` ${word} ${print(value)}` : '';
+    return value ? ` ${word} ${valueText(value)}` : '';
   });
   return conditions === undefined || conditions === texts.join('');
 }

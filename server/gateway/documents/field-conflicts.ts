@@ -3,7 +3,7 @@
  * fragments: 200 ms for 500 of them. So equal fields are merged first, and the rule runs on what is left. For most documents it need not run.
  */
 import { Kind, OverlappingFieldsCanBeMergedRule, print, validate } from 'graphql';
-import type { DocumentNode, FieldNode, GraphQLError, GraphQLSchema, NamedTypeNode } from 'graphql';
+import type { DocumentNode, FieldNode, ObjectFieldNode, GraphQLError, GraphQLSchema, NamedTypeNode } from 'graphql';
 import type { SelectionNode, SelectionSetNode } from 'graphql';
 import { sortValueNode } from 'graphql/utilities/sortValueNode.js';
 
@@ -79,6 +79,6 @@ function groups(all: readonly Selected[], keyOf: (selected: Selected) => string 
 /** The same for equal arguments, whatever their order. */
 function callOf({ name, arguments: given = [] }: FieldNode): string {
   if (given.length === 0) return name.value;
-  const fields = given.map((argument) => ({ ...argument, kind: Kind.OBJECT_FIELD as const }));
+  const fields = given.map((argument): ObjectFieldNode => ({ ...argument, kind: Kind.OBJECT_FIELD }));
   return name.value + print(sortValueNode({ kind: Kind.OBJECT, fields }));
 }

@@ -1,59 +1,65 @@
 /** The validation rules of graphql-js, adapted to the `where` and `orderBy` of lists. */
 import {
-  getEnterLeaveForKind,
-  getNamedType,
+  DeferStreamDirectiveLabelRule,
+  DeferStreamDirectiveOnRootFieldRule,
+  DeferStreamDirectiveOnValidOperationsRule,
   getNullableType,
   GraphQLError,
   isEnumType,
   isInputObjectType,
-  Kind,
+  MaxFragmentReuseRule,
   OverlappingFieldsCanBeMergedRule,
   specifiedRules,
+  StreamDirectiveOnListFieldRule,
   typeFromAST,
   ValuesOfCorrectTypeRule,
   VariablesInAllowedPositionRule,
 } from 'graphql';
-import type { ASTVisitor, GraphQLInputObjectType, ValidationContext } from 'graphql';
+import type { ASTVisitor, GraphQLInputObjectType, GraphQLSchema, ValidationContext, ValidationRule } from 'graphql';
+import { inputMessage } from '#server/declarations/input-values.ts';
 
-/** `field-conflicts.ts` applies the rule that is left out. */
+const leftOut: ReadonlySet<ValidationRule> = new Set([
+  // `field-conflicts.ts` applies it.
+  OverlappingFieldsCanBeMergedRule,
+  // The size of a document with its fragments has a limit of its own.
+  MaxFragmentReuseRule,
+  // Our `@defer` is accepted wherever a fragment can stand, and there is no `@stream`.
+  DeferStreamDirectiveLabelRule,
+  DeferStreamDirectiveOnRootFieldRule,
+  DeferStreamDirectiveOnValidOperationsRule,
+  StreamDirectiveOnListFieldRule,
+]);
+
 export const validationRules = specifiedRules
-  .filter((rule) => rule !== OverlappingFieldsCanBeMergedRule)
+  .filter((rule) => !leftOut.has(rule))
   .map((rule) => (rule === VariablesInAllowedPositionRule ? variablePositionsRule : rule))
   .map((rule) => (rule === ValuesOfCorrectTypeRule ? valuesRule : rule));
 
 /** Whether this is the type of a list's `where` or `orderBy`. */
-export function isListInput(type: unknown): type is GraphQLInputObjectType {
+function isListInput(type: unknown): type is GraphQLInputObjectType {
   return isInputObjectType(type) && /\w(?:Filter|Order)$/.test(type.name);
 }
 
-/** Says why a property is missing in such a type. graphql-js only says that it is missing. */
-export function unknownPropertyMessage(name: string, type: GraphQLInputObjectType): string {
-  return `Field "${name}" is not defined by type "${type.name}". Lists are filtered and sorted by properties with @index, and by createdAt and updatedAt.`;
-}
+const unknownName =
+  /^(?:Field ".*?" is not defined by type "(?<input>\w+)"|Value ".*?" does not exist in "(?<keys>\w+)" enum)\./s;
 
-/** Says what can be grouped. Null: the type is not that of `by` in an aggregate, or it has this value. */
-export function unknownGroupingMessage(name: string, type: unknown): string | null {
-  if (!isEnumType(type) || !/\wAggregate_*Key$/.test(type.name) || type.getValue(name)) return null;
+/** What is wrong with a literal or a variable. If a list cannot be filtered, sorted or grouped by a name, it says why. */
+export function inputMessageIn(schema: GraphQLSchema, error: GraphQLError): string {
+  const message = inputMessage(error);
+  const found = unknownName.exec(message);
+  if (found === null) return message;
+  const type = schema.getType(found.groups?.['input'] ?? found.groups?.['keys'] ?? '');
+  if (isListInput(type))
+    return `${found[0]} Lists are filtered and sorted by properties with @index, and by createdAt and updatedAt.`;
+  if (!isEnumType(type) || !/\wAggregate_*Key$/.test(type.name)) return message;
   const names = type.getValues().map((each) => each.name);
-  return `Value "${name}" does not exist in "${type.name}" enum. Entities are grouped by properties with @index: ${names.join(', ')}. To group by an association, ask each entity at its other end for the aggregate of its list.`;
+  return `${found[0]} Entities are grouped by properties with @index: ${names.join(', ')}. To group by an association, ask each entity at its other end for the aggregate of its list.`;
 }
 
 function valuesRule(context: ValidationContext): ASTVisitor {
-  const visitor = ValuesOfCorrectTypeRule(context);
-  return {
-    ...visitor,
-    EnumValue(node, ...location) {
-      const message = unknownGroupingMessage(node.value, getNamedType(context.getInputType()));
-      if (message === null) getEnterLeaveForKind(visitor, Kind.ENUM).enter?.(node, ...location);
-      else context.reportError(new GraphQLError(message, { nodes: node }));
-    },
-    ObjectField(node, ...location) {
-      const type = getNamedType(context.getParentInputType());
-      if (!context.getInputType() && isListInput(type))
-        context.reportError(new GraphQLError(unknownPropertyMessage(node.name.value, type), { nodes: node }));
-      else getEnterLeaveForKind(visitor, Kind.OBJECT_FIELD).enter?.(node, ...location);
-    },
-  };
+  const reportError = (error: GraphQLError): void =>
+    context.reportError(new GraphQLError(inputMessageIn(context.getSchema(), error), { nodes: error.nodes ?? null }));
+  return ValuesOfCorrectTypeRule(Object.assign(Object.create(context), { reportError }));
 }
 
 /** The rule of graphql-js, which does not see the uses of variables that have a former type. */

@@ -3,7 +3,7 @@
  * Invalid and rare inputs are left to graphql-js, which defines the result.
  */
 import {
-  coerceInputValue,
+  coerceInputLiteral,
   getArgumentValues,
   getNamedType,
   getVariableValues,
@@ -16,7 +16,7 @@ import {
   isSpecifiedScalarType,
   Kind,
   typeFromAST,
-  valueFromAST,
+  validateInputValue,
   type FieldNode,
   type GraphQLField,
   type GraphQLInputObjectType,
@@ -28,10 +28,12 @@ import {
   type ObjectFieldNode,
   type ValueNode,
   type VariableDefinitionNode,
+  type VariableValues,
 } from 'graphql';
+import { coerceDefaultValue } from 'graphql/utilities/coerceInputValue.js';
 import { oncePer } from '#server/graph/once-per.ts';
 import { checkVariables } from '../documents/input-limits.ts';
-import { isListInput, unknownGroupingMessage, unknownPropertyMessage } from '../documents/validation-rules.ts';
+import { inputMessageIn } from '../documents/validation-rules.ts';
 
 export type Inputs = Readonly<Record<string, unknown>>;
 type Coerce = (value: unknown) => unknown;
@@ -49,9 +51,6 @@ const declined = new Error('left to graphql');
 /** An object or a list stands where a scalar is expected. graphql-js would print all of it. */
 class NotScalar extends Error {}
 
-/** An object in `where` or `orderBy` has a member that its type does not declare, and for an unknown grouping. */
-class UnknownProperty extends GraphQLError {}
-
 const decline = (): never => {
   throw declined;
 };
@@ -61,7 +60,14 @@ export type Variables =
   | { readonly coerced: Inputs; readonly errors?: undefined }
   | { readonly coerced?: undefined; readonly errors: readonly GraphQLError[] };
 
-/** Each error of graphql-js repeats the whole object that is wrong. So of larger variables, only the first error is reported, without the value. */
+/** The form in which graphql-js takes variables. It needs their sources only for `coerceInputLiteral`, which our scalars do not have. */
+export function variableValuesOf(coerced: Inputs): VariableValues {
+  return { coerced, sources: noSources };
+}
+
+const noSources = Object.freeze({});
+
+/** For each error, graphql-js prints the value that is wrong. So of larger variables, only the first error is reported. */
 const describedCharactersMax = 2_000;
 const errorsMax = 50;
 
@@ -75,7 +81,7 @@ export function compileVariables(
     const type = typeFromAST(schema, definition.type);
     const name = definition.variable.name.value;
     if (!isInputType(type)) return { name, coerce: decline, fallback: undefined, isRequired: true };
-    const fallback = definition.defaultValue && valueFromAST(definition.defaultValue, type);
+    const fallback = definition.defaultValue && coerceInputLiteral(definition.defaultValue, type);
     return { name, coerce: coerceAs(type), fallback, isRequired: isNonNullType(type) };
   });
   const isPlain = slots.every(({ name }) => isOrdinary(name));
@@ -87,10 +93,10 @@ export function compileVariables(
       // The variables are invalid, or have a rare form. graphql-js handles both.
       if (error instanceof NotScalar && characters > describedCharactersMax) throw new GraphQLError(error.message);
     }
-    const isLarge = characters > describedCharactersMax;
-    const errors = invalidValues(schema, definitions, inputs, isLarge ? 1 : errorsMax);
-    if (errors.some((error) => isLarge || error instanceof UnknownProperty)) return { errors };
-    return getVariableValues(schema, definitions, inputs, { maxErrors: errorsMax });
+    const errors = invalidValues(schema, definitions, inputs, characters > describedCharactersMax ? 1 : errorsMax);
+    if (errors.length > 0) return { errors };
+    const result = getVariableValues(schema, definitions, inputs, { maxErrors: errorsMax });
+    return result.errors ? { errors: result.errors } : { coerced: result.variableValues.coerced };
   };
   return (inputs) => {
     try {
@@ -110,20 +116,15 @@ function invalidValues(
   max: number,
 ): readonly GraphQLError[] {
   const errors: GraphQLError[] = [];
-  const reasonsOf = new Map<unknown, string[]>();
   try {
     for (const definition of definitions) {
       const type = typeFromAST(schema, definition.type);
       const name = definition.variable.name.value;
-      if (!isInputType(type) || !Object.hasOwn(inputs, name)) continue;
-      coerceInputValue(inputs[name], type, (path, value, { message }) => {
-        // graphql-js reports an object once for each unknown member, in their order.
-        if (!reasonsOf.has(value)) reasonsOf.set(value, unknownProperties(value, path.reduce(memberType, type)));
-        const reason = reasonsOf.get(value)?.shift();
+      if (!isInputType(type) || !Object.hasOwn(inputs, name) || inputs[name] === undefined) continue;
+      validateInputValue(inputs[name], type, (error, path) => {
         const steps = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
-        const text = `Variable "$${name}" got an invalid value at "${name}${steps}"; ${reason ?? message}`;
-        const Class = reason === undefined ? GraphQLError : UnknownProperty;
-        if (errors.push(new Class(text, { nodes: definition })) === max) decline();
+        const text = `Variable "$${name}" got an invalid value at "${name}${steps}"; ${inputMessageIn(schema, error)}`;
+        if (errors.push(new GraphQLError(text, { nodes: definition })) === max) decline();
       });
     }
   } catch (error) {
@@ -132,26 +133,13 @@ function invalidValues(
   return errors;
 }
 
-function memberType(type: GraphQLInputType, key: string | number): GraphQLInputType {
-  const named = getNamedType(type);
-  return (isInputObjectType(named) ? named.getFields()[key]?.type : undefined) ?? type;
-}
-
-/** A message for each member that the type of a `where` or `orderBy` does not declare. */
-function unknownProperties(value: unknown, type: GraphQLInputType): string[] {
-  const named = getNamedType(type);
-  if (typeof value === 'string') return [unknownGroupingMessage(value, named) ?? []].flat();
-  if (!isListInput(named) || typeof value !== 'object' || value === null || Array.isArray(value)) return [];
-  return Object.keys(value).flatMap((name) => (named.getFields()[name] ? [] : unknownPropertyMessage(name, named)));
-}
-
 /** The returned function makes the arguments of a field from the variables. It throws if they are invalid. */
 export function compileArguments(
   field: GraphQLField<unknown, unknown>,
   node: FieldNode,
 ): (variables: Inputs) => Inputs {
   const read = compileMembers(field.args, node.arguments ?? []);
-  return (variables) => read?.(variables) ?? getArgumentValues(field, node, variables);
+  return (variables) => read?.(variables) ?? getArgumentValues(field, node, variableValuesOf(variables));
 }
 
 /**
@@ -165,15 +153,23 @@ function compileMembers(
   const given = new Map(written.map(({ name, value }) => [name.value, value]));
   // A filter may declare hundreds of members.
   const needed = declared.filter(
-    ({ name, type, defaultValue }) => given.has(name) || defaultValue !== undefined || isNonNullType(type),
+    (each) => given.has(each.name) || each.default !== undefined || isNonNullType(each.type),
   );
-  const members = needed.map(({ name, type, defaultValue }) => {
+  const members = needed.map((member) => {
+    const { name, type } = member;
     const value = given.get(name);
     const variable = value?.kind === Kind.VARIABLE ? value.name.value : null;
     const isNull = value?.kind === Kind.NULL;
     const read = value === undefined ? null : compileValue(type, value);
     const isPlain = isOrdinary(name) && (value === undefined || isNull || variable !== null || read !== null);
-    return { name, variable, read, isPlain, fallback: isNull ? null : defaultValue, isRequired: isNonNullType(type) };
+    return {
+      name,
+      variable,
+      read,
+      isPlain,
+      fallback: isNull ? null : coerceDefaultValue(member),
+      isRequired: isNonNullType(type),
+    };
   });
   if (!members.every(({ isPlain }) => isPlain)) return null;
   return (variables) => {
@@ -195,7 +191,8 @@ function compileValue(type: GraphQLInputType, node: ValueNode): ((variables: Inp
   if (node.kind === Kind.OBJECT && isInputObjectType(named))
     return named.isOneOf ? null : compileMembers(Object.values(named.getFields()), node.fields);
   if (node.kind === Kind.LIST && isListType(named)) return compileItems(named.ofType, node.values);
-  const constant = isEnumType(named) || isSpecifiedScalarType(getNamedType(named)) ? valueFromAST(node, type) : null;
+  const constant =
+    isEnumType(named) || isSpecifiedScalarType(getNamedType(named)) ? coerceInputLiteral(node, type) : null;
   return constant === undefined || typeof constant === 'object' ? null : () => constant;
 }
 
@@ -249,7 +246,7 @@ function coercePresent(type: GraphQLInputType): Coerce {
   return (value) => {
     if (isSimple && typeof value === 'object')
       throw new NotScalar(`A variable has an object or a list where ${type.name} is expected.`);
-    const read: unknown = isEnumType(type) ? type.parseValue(value, true) : type.parseValue(value);
+    const read: unknown = isEnumType(type) ? type.coerceInputValue(value, true) : type.coerceInputValue(value);
     return read === undefined ? decline() : read;
   };
 }
@@ -257,7 +254,7 @@ function coercePresent(type: GraphQLInputType): Coerce {
 /** Input types may contain themselves, so each type is compiled when its first value is read. */
 const coerceObject = oncePer((type: GraphQLInputObjectType): Coerce => {
   const slots = Object.values(type.getFields()).map((field): Slot => {
-    const { name, defaultValue: fallback } = field;
+    const [name, fallback] = [field.name, coerceDefaultValue(field)];
     return { name, coerce: coerceAs(field.type), fallback, isRequired: isNonNullType(field.type) };
   });
   if (!slots.every(({ name }) => isOrdinary(name))) return decline;

@@ -16,6 +16,7 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { CompiledDocument, type CompiledOperation } from '../documents/compiled-document.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import { documentBytes } from '../memory/estimates.ts';
+import { variableValuesOf } from './compiled-inputs.ts';
 import type { OperationRequest } from './operation-plan.ts';
 
 /** A result in the format that Apollo Client, Relay and urql read (the draft of incremental delivery of 2022-08-24). */
@@ -149,7 +150,7 @@ function labelsIn({ operation, variableValues }: OperationRequest): Labels {
   const variables = operation.program.variables(variableValues);
   if (!directive || variables.errors !== undefined) return labels;
   const look = (node: Fragment): void => {
-    const given = getDirectiveValues(directive, node, variables.coerced) as Given | undefined;
+    const given = getDirectiveValues(directive, node, variableValuesOf(variables.coerced)) as Given | undefined;
     if (given?.if === true) labels.set(node, given.label ?? null);
   };
   for (const each of document.node.definitions)

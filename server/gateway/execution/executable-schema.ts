@@ -38,7 +38,7 @@ export function executableSchema(options: {
   for (const error of unansweredFields(typeDefs, resolvers, options.functions)) schemaErrors.addError(error);
   schemaErrors.end();
   const references = scalarsOf(modules);
-  const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
+  const schema = buildASTSchema(typeDefs, { assumeValid: true });
   for (const type of Object.values(schema.getTypeMap())) {
     if (type.name.startsWith('__')) continue;
     if (isScalarType(type))

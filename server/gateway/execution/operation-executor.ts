@@ -1,4 +1,10 @@
-import { createSourceEventStream, OperationTypeNode, type ExecutionResult, type GraphQLError } from 'graphql';
+import {
+  createSourceEventStream,
+  OperationTypeNode,
+  validateSubscriptionArgs,
+  type ExecutionResult,
+  type GraphQLError,
+} from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -172,13 +178,15 @@ export class OperationExecutor {
       const failure = request.operation.readsGraph && this.#lacksRules(request) ? await this.#rules.load() : null;
       if (failure !== null) return refused(failure);
       const parts = { ...this.#options, rules: this.#rules, reader: new Reader(null), session: null };
-      const source = await createSourceEventStream({
+      const subscription = validateSubscriptionArgs({
         schema: document.schema,
         document: document.node,
         contextValue: new OperationContext({ ...parts, request: { ...request, signal } }),
         variableValues: request.variableValues ?? null,
         operationName: definition.name?.value ?? null,
       });
+      if (!('schema' in subscription)) return refused(subscription);
+      const source = await createSourceEventStream(subscription);
       if (!(Symbol.asyncIterator in source)) return refused(source.errors ?? []);
       // The resolvers of Subscription yield only such events.
       const events = (source as AsyncIterable<StreamEvent<unknown>>)[Symbol.asyncIterator]();

@@ -12,6 +12,7 @@ import { checkRole } from '../rules/roles.ts';
 import { requestError } from '../client-errors.ts';
 import type { ResponseCacheKey } from './response-cache.ts';
 import type { Reuse } from '../context/reuse.ts';
+import { variableValuesOf } from './compiled-inputs.ts';
 
 /** An operation counts once in the rate of its client, however many functions it calls. */
 const asyncFieldsMax = 8;
@@ -102,7 +103,7 @@ export function directiveValues(
   if (!definition.directives?.length || !directive) return undefined;
   const variables = operation.program.variables(variableValues);
   if (variables.errors !== undefined) throw variables.errors[0] ?? new GraphQLError('The variables cannot be read.');
-  return getDirectiveValues(directive, definition, variables.coerced);
+  return getDirectiveValues(directive, definition, variableValuesOf(variables.coerced));
 }
 
 /**

@@ -44,7 +44,13 @@ import { compiledValueBytes, type DocumentMemory } from '../documents/document-m
 import { documentBytes } from '../memory/estimates.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
-import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
+import {
+  compileArguments,
+  compileVariables,
+  variableValuesOf,
+  type Inputs,
+  type Variables,
+} from './compiled-inputs.ts';
 import { nulled, objectsPerClockReading, ProgramRun } from './program-run.ts';
 import type { CachedParts, Complete, FieldArguments, ProgramResult, Readable, RunParts, Slot } from './program-run.ts';
 
@@ -126,6 +132,8 @@ export function compileOperation(
     },
   };
 }
+
+const noVariables = variableValuesOf({});
 
 /** The variables on which `@skip` and `@include` depend. */
 const conditionsIn = oncePer((document: DocumentNode): readonly string[] => {
@@ -338,8 +346,8 @@ class Compiler {
 
   #isIncluded(selection: SelectionNode): boolean {
     if (!selection.directives?.length) return true;
-    const skip = getDirectiveValues(GraphQLSkipDirective, selection, this.#variables);
-    const include = getDirectiveValues(GraphQLIncludeDirective, selection, this.#variables);
+    const skip = getDirectiveValues(GraphQLSkipDirective, selection, variableValuesOf(this.#variables));
+    const include = getDirectiveValues(GraphQLIncludeDirective, selection, variableValuesOf(this.#variables));
     return skip?.['if'] !== true && include?.['if'] !== false;
   }
 
@@ -390,7 +398,7 @@ class Compiler {
       schema: this.#schema,
       path,
       fieldNodes: [node],
-      variableValues: nothing,
+      variableValues: noVariables,
       keep: this.#keep,
     };
     const resolve = field.resolve as Resolver | undefined;
@@ -413,7 +421,10 @@ class Compiler {
     const slot = this.#slots++;
     return (source, run) => {
       const { args, variables } = run;
-      const given = (args[slot] ??= measured(readArguments(variables), { ...info, variableValues: variables }));
+      const given = (args[slot] ??= measured(readArguments(variables), {
+        ...info,
+        variableValues: variableValuesOf(variables),
+      }));
       return resolveWith(given, source, run);
     };
   }
@@ -489,8 +500,10 @@ class Compiler {
 
   #abstract(type: GraphQLAbstractType, selectionSets: readonly SelectionSetNode[]) {
     const objects = new Map<unknown, Selected>();
+    // Those of `executableSchema` read only the value.
+    const resolveType = type.resolveType as ((value: unknown) => unknown) | undefined;
     return (value: unknown, run: ProgramRun): Selected => {
-      const name = type.resolveType?.(value, run.context, noInfo, type);
+      const name = resolveType?.(value);
       let selected = objects.get(name);
       if (selected === undefined) {
         const possible = this.#schema.getPossibleTypes(type).find((each) => each.name === name);
@@ -508,9 +521,6 @@ interface FieldSite {
   readonly name: string;
   readonly nodes: readonly FieldNode[];
 }
-
-/** The functions that find the type of a value do not read it. */
-const noInfo = undefined as never;
 
 function memberOf(source: unknown, name: string, context: OperationContext): unknown {
   const value = (source as Readonly<Record<string, unknown>>)[name];
@@ -574,7 +584,7 @@ function constant(value: unknown): () => unknown {
 function leaf(type: GraphQLLeafType, absent: Absent): Complete {
   const serialize: Complete = (value, run) => {
     if (isAbsent(value)) return absent(value);
-    const written: unknown = type.serialize(value);
+    const written: unknown = type.coerceOutputValue(value);
     if (written === null || written === undefined) throw new Error(`${type.name} cannot hold ${String(value)}`);
     if (typeof written === 'string') run.addText(written);
     if (typeof written !== 'object') return written;

@@ -37,14 +37,17 @@ function expectParts(parts: readonly Part[]): void {
   ]);
 }
 
-test('over HTTP as multipart/mixed', async () => {
-  const answer = await gateway.post(query, {}, { accept: 'multipart/mixed; deferSpec=20220824, application/json' });
-  // Apollo's clients for iOS require `deferSpec` (MultipartResponseParsingInterceptor in github.com/apollographql/apollo-ios).
-  expect(answer.headers['content-type']).toBe('multipart/mixed; boundary="-"; deferSpec=20220824');
-  expect(answer.headers['x-accel-buffering']).toBe('no');
-  const bodies = answer.text.split(/\r\n---(?:--)?(?:\r\n|$)/).flatMap((part) => part.split('\r\n\r\n')[1] ?? []);
-  expectParts(bodies.map((body) => JSON.parse(body) as Part));
-});
+test.each(['', '; deferSpec=20220824', ';incrementalSpec=v0.2, multipart/mixed;deferSpec=20220824'])(
+  'over HTTP as multipart/mixed%s',
+  async (format) => {
+    const answer = await gateway.post(query, {}, { accept: `multipart/mixed${format}, application/json` });
+    // Apollo's clients for iOS require `deferSpec` (MultipartResponseParsingInterceptor in github.com/apollographql/apollo-ios).
+    expect(answer.headers['content-type']).toBe('multipart/mixed; boundary="-"; deferSpec=20220824');
+    expect(answer.headers['x-accel-buffering']).toBe('no');
+    const bodies = answer.text.split(/\r\n---(?:--)?(?:\r\n|$)/).flatMap((part) => part.split('\r\n\r\n')[1] ?? []);
+    expectParts(bodies.map((body) => JSON.parse(body) as Part));
+  },
+);
 
 test.each([
   'application/json',

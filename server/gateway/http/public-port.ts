@@ -59,12 +59,15 @@ export class PublicPort {
       const { complete, socket } = this.req;
       if (complete && answers.get(socket) === this) answers.delete(socket);
     }
-    this.server = createServer({ ...timeouts, ...changes }, (request, response: ServerResponse) => {
-      answers.set(request.socket, response);
-      response.on('finish', forget);
-      if (request.rawHeaders.length > 2 * headersMax) refuse({ request, response }, tooManyHeaders);
-      else this.#handlers.onRequest({ request, response });
-    });
+    this.server = createServer(
+      { ...timeouts, ...changes, shouldUpgradeCallback: isWebSocket },
+      (request, response: ServerResponse) => {
+        answers.set(request.socket, response);
+        response.on('finish', forget);
+        if (request.rawHeaders.length > 2 * headersMax) refuse({ request, response }, tooManyHeaders);
+        else this.#handlers.onRequest({ request, response });
+      },
+    );
     this.#listeners.set(randomUUID(), this.server);
     this.server.on('connection', (socket) => {
       if (!this.#connections.has(socket))
@@ -78,7 +81,7 @@ export class PublicPort {
       if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !hasMoreTime) endUnreadable(error.code, socket, answer);
     });
     this.server.on('upgrade', (request, socket, head) => {
-      if (request.headers.upgrade?.toLowerCase() === 'websocket') this.#handlers.onUpgrade(request, socket, head);
+      if (isWebSocket(request)) this.#handlers.onUpgrade(request, socket, head);
       else readAgainWithoutOffer(this.server, { request, socket, head });
     });
   }
@@ -154,11 +157,12 @@ export class PublicPort {
   }
 }
 
-/**
- * Java's HttpClient and others offer HTTP/2 with their first request (`Upgrade: h2c`). A server may ignore the offer (RFC 9110, 7.8), but Node
- * hands over the connection for every protocol once there are WebSockets. So the server gets the connection again, with the same request
- * without its offer, and answers over HTTP/1.1.
- */
+/** Java's HttpClient and others offer HTTP/2 with their first request (`Upgrade: h2c`). A server may ignore such an offer (RFC 9110, 7.8). */
+function isWebSocket({ headers }: IncomingMessage): boolean {
+  return headers.upgrade?.toLowerCase() === 'websocket';
+}
+
+/** A Node without `shouldUpgradeCallback` hands over the connection for every protocol. The server gets it again, with the request without its offer. */
 function readAgainWithoutOffer(
   server: Server,
   { request, socket, head }: { readonly request: IncomingMessage; readonly socket: Duplex; readonly head: Buffer },

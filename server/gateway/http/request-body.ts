@@ -34,8 +34,9 @@ function readBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | n
   const { request } = exchange;
   if (request.destroyed) return null;
   // Most bodies have come with their headers. Taking them is much cheaper than listening for their parts.
+  // Without a length, `read` returns only the first part.
   const isThere = request.readableLength > 0 && request.readableLength === Number(request.headers['content-length']);
-  const body = isThere ? (request.read() as Buffer | null) : null;
+  const body = isThere ? (request.read(request.readableLength) as Buffer | null) : null;
   if (body === null) return bodyInParts(exchange, bytesMax);
   exchange.isRead = true;
   // Node.js notices the end of a request only if it is read to the end.

@@ -144,6 +144,12 @@ const useEntityTags: YogaPlugin = {
 
 /** Completes the headers of an answer that is sent in parts. */
 const useStreamHeaders: YogaPlugin = {
+  // The engine has one format of parts, and `accepted-types.ts` has checked for it. Yoga would confirm the first that the client names.
+  onRequestParse({ request: { headers } }) {
+    const accept = headers.get('accept');
+    if (accept?.includes('multipart/'))
+      headers.set('accept', accept.replaceAll(/;\s*(?:defer|incremental)Spec=[^;,]*/gi, ''));
+  },
   onResponse({ response: { headers } }) {
     const type = headers.get('content-type') ?? '';
     const isInParts = type.startsWith('multipart/mixed');

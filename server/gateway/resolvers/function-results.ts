@@ -117,7 +117,7 @@ class ResultReader {
     const scalar = specifiedScalarTypes.find(({ name }) => name === type) ?? scalars[type];
     // Files are given as paths.
     if (scalar === undefined) return typeof value === 'string' ? value : undefined;
-    return unlessThrown(() => scalar.parseValue?.(value));
+    return unlessThrown(() => scalar.coerceInputValue?.(value));
   }
 
   #object(value: unknown, type: string, path: string): ShownResult {

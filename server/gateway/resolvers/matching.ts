@@ -87,7 +87,7 @@ function refuseMissingVariables({ fieldNodes, variableValues }: FieldInfo): void
   if (where === undefined) return;
   visit(where, {
     [Kind.VARIABLE]: ({ name: { value: name } }) => {
-      if (Object.hasOwn(variableValues, name)) return;
+      if (Object.hasOwn(variableValues.coerced, name)) return;
       throw new GraphError('BAD_INPUT', `the variable $${name} in where has no value, so nothing was changed`);
     },
   });

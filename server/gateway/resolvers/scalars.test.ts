@@ -2,7 +2,7 @@ import { GraphQLError, parseValue } from 'graphql';
 import { expect, test } from 'vitest';
 import { scalars } from './scalars.ts';
 
-const parse = (text: string): unknown => scalars['DateTime']?.parseValue?.(text);
+const parse = (text: string): unknown => scalars['DateTime']?.coerceInputValue?.(text);
 
 test.each([
   ['2026-03-29T02:30:00+01:00', '2026-03-29T01:30:00.000Z'],
@@ -29,7 +29,7 @@ test.each([
 ])('a wrong %s in a document is reported with its location', (scalar, text) => {
   let error: unknown;
   try {
-    scalars[scalar]?.parseLiteral?.(parseValue(text));
+    scalars[scalar]?.parseLiteral?.(parseValue(text), null);
   } catch (thrown) {
     error = thrown;
   }
@@ -43,10 +43,10 @@ test.each([
   ['2026-12-20T08:00:00.1234567Z', '2026-12-20T08:00:00.123Z'],
   ['2026-12-20T08:00:00.123Z', '2026-12-20T08:00:00.123Z'],
 ])('a time that is stored as %s is written in UTC', (stored, written) => {
-  expect(scalars['DateTime']?.serialize?.(stored)).toBe(written);
+  expect(scalars['DateTime']?.coerceOutputValue?.(stored)).toBe(written);
 });
 
 test('a time of any year is written as `toISOString` does it', () => {
   for (let ms = -62_135_596_800_000; ms < 260e12; ms += 314_159_265_359)
-    expect(scalars['DateTime']?.serialize?.(ms)).toBe(new Date(ms).toISOString());
+    expect(scalars['DateTime']?.coerceOutputValue?.(ms)).toBe(new Date(ms).toISOString());
 });

@@ -3,25 +3,26 @@ import { isKept, roundedMessage } from '#schema/exact-numbers.ts';
 import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import { jsonDepthMax, timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 
-type Scalar = Partial<Pick<GraphQLScalarType, 'serialize' | 'parseValue' | 'parseLiteral'>>;
+/** `coerceInputLiteral` would get the variables within a JSON literal as literals, and could not tell their numbers from written ones. */
+type Scalar = Partial<Pick<GraphQLScalarType, 'coerceOutputValue' | 'coerceInputValue' | 'parseLiteral'>>;
 
 /** How the schema's own scalars are read and written. Internally, times are milliseconds; log indexes and sequences are whole numbers. */
 export const scalars: Readonly<Record<string, Scalar>> = {
   DateTime: {
-    serialize: (value) => (typeof value === 'number' ? timeText(value) : inUtc(value)),
-    parseValue: parseDateTime,
+    coerceOutputValue: (value) => (typeof value === 'number' ? timeText(value) : inUtc(value)),
+    coerceInputValue: parseDateTime,
     parseLiteral: (node) => withLocation(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
   },
   LogIndex: wholeNumber('LogIndex'),
   Sequence: wholeNumber('Sequence'),
   JSON: {
-    serialize: (value) => value,
-    parseValue: parseJson,
+    coerceOutputValue: (value) => value,
+    coerceInputValue: parseJson,
     parseLiteral: (node, variables) => withLocation(node, () => parseJsonLiteral(node, variables)),
   },
   JSONObject: {
-    serialize: (value) => value,
-    parseValue: (value) => parseJsonObject(parseJson(value)),
+    coerceOutputValue: (value) => value,
+    coerceInputValue: (value) => parseJsonObject(parseJson(value)),
     parseLiteral: (node, variables) => withLocation(node, () => parseJsonObject(parseJsonLiteral(node, variables))),
   },
 };
@@ -39,8 +40,8 @@ function withLocation<Value>(node: ValueNode, parse: () => Value): Value {
 function wholeNumber(scalar: string): Scalar {
   const digitsOf = (node: ValueNode) => (node.kind === Kind.STRING || node.kind === Kind.INT ? node.value : undefined);
   return {
-    serialize: String,
-    parseValue: (value) => parseWholeNumber(scalar, value),
+    coerceOutputValue: String,
+    coerceInputValue: (value) => parseWholeNumber(scalar, value),
     parseLiteral: (node) => withLocation(node, () => parseWholeNumber(scalar, digitsOf(node))),
   };
 }
@@ -74,14 +75,15 @@ function isDateTime(text: string): boolean {
 export function referenceScalar(name: string, ofModules: ReadonlyMap<string, ReferenceScalar>): Scalar | undefined {
   const reference = ofModules.get(name);
   if (reference === undefined) return undefined;
-  const parseValue = (input: unknown): unknown => {
+  const coerceInputValue = (input: unknown): unknown => {
     const value = reference.stored?.(input) ?? input;
     if (reference.isValid(value)) return value;
     throw new GraphQLError(`${name} must be ${reference.wanted}, not ${shown(value)}`);
   };
   return {
-    parseValue,
-    parseLiteral: (node) => withLocation(node, () => parseValue(node.kind === Kind.STRING ? node.value : undefined)),
+    coerceInputValue,
+    parseLiteral: (node) =>
+      withLocation(node, () => coerceInputValue(node.kind === Kind.STRING ? node.value : undefined)),
   };
 }
 

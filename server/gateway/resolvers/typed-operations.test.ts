@@ -116,7 +116,7 @@ describe('a mutation of a declared type', () => {
 
   test.each([
     ['a property that is not declared', { url: 'y', captoin: 'Sea' }, /"captoin" is not defined by type/],
-    ['a missing required property', { caption: 'Sea' }, /"url" of required type "String!" was not provided/],
+    ['a missing required property', { caption: 'Sea' }, /"url" of type "CreatePictureInput" is required/],
     ['a key that ends with a space', { url: 'a b ', tags: [] }, /^url may only contain printable characters/],
     ['an empty key', { url: '', tags: [] }, /^url must be unique and cannot be empty$/],
     ['a text that is not an id', { url: 'y', owner: 'x' }, /^owner: "x" is not a valid id$/],

@@ -1,5 +1,6 @@
 /** Turns the change about which `why` is asked into the operations of the mutation that would make it. */
-import { coerceInputValue, getNamedType, isInputObjectType, type GraphQLSchema } from 'graphql';
+import { getNamedType, isInputObjectType, type GraphQLSchema } from 'graphql';
+import { coercedInput } from '#server/declarations/input-values.ts';
 import type { DeclaredWhyArgs } from '#schema/generated/server.ts';
 import { storedCommand } from '#server/gateway/operation/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
@@ -31,7 +32,7 @@ export function creationOf({ type, input }: DeclaredWhyArgs, served: ServedSchem
   const values = Object.entries({ ...given }).map(([name, value]) => {
     const field = inputType.getFields()[name];
     if (field === undefined) throw badInput(`${inputType.name} has no field ${JSON.stringify(name)}`);
-    const coerced = coerceInputValue(value, field.type, (_path, _value, { message }) => {
+    const coerced = coercedInput(value, field.type, (message) => {
       throw badInput(`input.${name}: ${message}`);
     });
     return [name, coerced] as const;

@@ -86,7 +86,10 @@ export class SqliteThread {
       },
     );
     const started = { worker, calls, opened: null };
-    worker.on('error', (cause) => void this.#end(started, new StoreError('unavailable', cause.message, { cause })));
+    worker.on(
+      'error',
+      (cause: Error) => void this.#end(started, new StoreError('unavailable', cause.message, { cause })),
+    );
     worker.on('exit', () => void this.#end(started, unavailable(threadEnded)));
     return started;
   }

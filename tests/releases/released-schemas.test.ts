@@ -1,0 +1,30 @@
+// Goal: what released apps have written and stored stays valid, whatever graphql-js refuses or prints. Method: small apps.
+import { expect, test } from 'vitest';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { appWith } from '#tests/functions/app-with-functions.ts';
+
+test('a default of the wrong type and a deprecation without effect do not stop an app', async () => {
+  const schema = `
+    interface Named { name: String }
+    type Note implements Named @entity { name: String @deprecated, text: String @deprecated(reason: null) }
+    enum Mood { GLAD SAD }
+    input Asked { mood: Mood = "GLAD", times: Int = 2 }
+    extend type Mutation { echo(mood: Mood = "GLAD", other: Mood = SAD, asked: Asked = {}, at: DateTime = "2020-01-01T00:00:00Z"): JSON }`;
+  const { graph } = await appWith(schema, 'export const echo = (input) => input;', { memory: true, social: false });
+  expect(await graph.mutate('mutation { echo }')).toEqual({
+    echo: { other: 'SAD', asked: { times: 2 }, at: '2020-01-01T00:00:00.000Z' },
+  });
+  const { __type } = await graph.query<{ __type: { fields: unknown[] } }>(
+    '{ __type(name: "Note") { fields { name } } }',
+  );
+  expect(__type.fields).toContainEqual({ name: 'text' });
+  expect(__type.fields).not.toContainEqual({ name: 'name' });
+});
+
+test('the recorded text of a long rule has one line, and no space within braces', () => {
+  const where = `{name: {in: [${Array.from({ length: 20 }, (_, nth) => `"name ${nth}"`).join(', ')}]}}`;
+  const text = `type Note @entity @access(read: ["everybody"], where: ${where}) { name: String @index }`;
+  const { rules } = readDeclarations({ text }).declarations;
+  const json = JSON.stringify(rules, (_, value: unknown) => (value instanceof Map ? [...value] : value));
+  expect(json).toContain(JSON.stringify(`everybody where ${where}`));
+});
