@@ -89,7 +89,7 @@ export type AssociationConnection = {
 };
 
 
-/** A page of an association list whose entities may be of any type. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type AssociationConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -547,7 +547,7 @@ export type ClusterNode = {
 };
 
 
-/** A node of the cluster. The fields are those of its last report, at `lastHeardAt`, unless they say otherwise. */
+/** The newest entries of its log. Entries that are not committed do not show ids. */
 export type ClusterNodeLogArgs = {
   last: Scalars['Int']['input'];
 };
@@ -763,19 +763,22 @@ export type Declared = {
 };
 
 
-/** The entity types that the schema of a node declares. */
+/** What depends on these entities, as far as this client may read it. Nothing is deleted. */
 export type DeclaredDeletionArgs = {
   ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
-/** The entity types that the schema of a node declares. */
+/**
+ * What this client may do with an entity, so that a page can offer only that. The leader authorizes each mutation again. Null if there is no such
+ * entity.
+ */
 export type DeclaredRightsArgs = {
   id: Scalars['ID']['input'];
 };
 
 
-/** The entity types that the schema of a node declares. */
+/** For operators: why a client has a right, or lacks it. Nothing is changed. */
 export type DeclaredWhyArgs = {
   association?: InputMaybe<Scalars['String']['input']>;
   id?: InputMaybe<Scalars['ID']['input']>;
@@ -1020,7 +1023,7 @@ export type EntityConnection = {
 };
 
 
-/** A page of all entities of one type. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type EntityConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -1059,7 +1062,7 @@ export type EntityRights = {
 };
 
 
-/** What the rules of the schema let a client do with an entity. A token may allow less by its role. */
+/** Whether it has a right that the type of the entity states with `@right`. Operators have them all. */
 export type EntityRightsMayArgs = {
   right: Scalars['String']['input'];
 };
@@ -1081,7 +1084,7 @@ export type EntityThroughConnection = {
 };
 
 
-/** A page of the Entity entities at the ends of some paths. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type EntityThroughConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -1174,7 +1177,7 @@ export type FeedConnection = {
 };
 
 
-/** A page of statuses from several lists. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type FeedConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -1487,22 +1490,16 @@ export type Mutation = {
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Adds an association and its inverse. An existing association gets the new time, and the new properties if any are given. */
 export type MutationAddAssociationArgs = {
   input: AssociationInput;
 };
 
 
 /**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ * For operators: adds a node to the running cluster. The node first copies the log as a learner. With `voter`, it becomes a voter when it has
+ * caught up. If that takes too long, the mutation fails with DEADLINE_EXCEEDED and the node stays a learner. Start its process with an empty
+ * data folder, before or after this mutation.
  */
 export type MutationAddNodeArgs = {
   id: Scalars['ID']['input'];
@@ -1512,200 +1509,110 @@ export type MutationAddNodeArgs = {
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Executes up to 1,000 operations in one commit: all of them, or none. */
 export type MutationBatchArgs = {
   input: BatchInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Makes two users friends. An existing friendship is not changed. */
 export type MutationBefriendArgs = {
   input: FriendshipInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes the type of an association and its inverse. Time and properties stay. */
 export type MutationChangeAssociationTypeArgs = {
   input: ChangeAssociationTypeInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Creates an entity of any declared type. */
 export type MutationCreateEntityArgs = {
   input: CreateEntityInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Creates a Status with its associations, in one commit. */
 export type MutationCreateStatusArgs = {
   input: CreateStatusInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Creates a user. */
 export type MutationCreateUserArgs = {
   input: CreateUserInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Deletes an entity of any declared type and all its associations. */
 export type MutationDeleteEntityArgs = {
   input: DeleteInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Deletes a status and all its associations. */
 export type MutationDeleteStatusArgs = {
   input: DeleteInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Deletes all entities of the type Status that meet the conditions, in one commit. There can be at most 1,000. */
 export type MutationDeleteStatusesArgs = {
   input: DeleteStatusesInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Deletes a user and all its associations. Its statuses stay, without an author. */
 export type MutationDeleteUserArgs = {
   input: DeleteInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Deletes all entities of the type User that meet the conditions, in one commit. There can be at most 1,000. */
 export type MutationDeleteUsersArgs = {
   input: DeleteUsersInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: removes a picture or a file as soon as no entity refers to it, and not a day later. */
 export type MutationDiscardFileArgs = {
   address: Scalars['String']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators, through `import` and `undelete`: for a day, the entities that they bring may refer to these pictures and files, even if one is missing or outside a `@constraint`. Returns the addresses whose files are missing. A later upload makes such an address work again. */
 export type MutationKeepFileAddressesArgs = {
   addresses: ReadonlyArray<Scalars['String']['input']>;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Adds a user's like to a status. An existing like is not changed. */
 export type MutationLikeStatusArgs = {
   input: LikeInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: tells the nodes that a backup has just been made, as `instaface backup` does. They report its age from then on. */
 export type MutationNoteClusterBackupArgs = {
   cluster: Scalars['ID']['input'];
   index: Scalars['LogIndex']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Creates a status and the association to its author, in one commit. */
 export type MutationPostStatusArgs = {
   input: PostStatusInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: makes a learner a voter as soon as it has caught up with the log. */
 export type MutationPromoteNodeArgs = {
   id: Scalars['ID']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: deletes stored values of a property that the schema does not declare. Repeat it until `next` is null, as `instaface purge` does. */
 export type MutationPurgePropertyArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: Scalars['Int']['input'];
@@ -1714,34 +1621,22 @@ export type MutationPurgePropertyArgs = {
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: deletes stored data of a type that the schema no longer declares. Repeat it until `count` is 0, as `instaface purge` does. */
 export type MutationPurgeTypeArgs = {
   first?: Scalars['Int']['input'];
   type: Scalars['String']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Removes an association and its inverse. */
 export type MutationRemoveAssociationArgs = {
   input: RemoveAssociationInput;
 };
 
 
 /**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ * For operators: removes a node from the cluster. If it is the leader, it hands over first. To replace a node that lost its disk, remove it and
+ * add it again with the same id.
  */
 export type MutationRemoveNodeArgs = {
   id: Scalars['ID']['input'];
@@ -1749,33 +1644,21 @@ export type MutationRemoveNodeArgs = {
 
 
 /**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ * For a bot: reports to a node, once a second, what it has done. Returns new settings, or null if they are unchanged. Does not change
+ * the graph.
  */
 export type MutationReportBotArgs = {
   input: BotReport;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: changes the settings of the bot. They apply from its next report on. Omitted fields stay as they are. Null if no bot is running. */
 export type MutationSetBotArgs = {
   input: SetBotInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: cuts one direction of a link between two nodes, or restores it. */
 export type MutationSetLinkArgs = {
   connected: Scalars['Boolean']['input'];
   from: Scalars['ID']['input'];
@@ -1783,134 +1666,74 @@ export type MutationSetLinkArgs = {
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: disconnects a node from the other nodes, or connects it again. Clients still reach it. */
 export type MutationSetPluggedArgs = {
   node: Scalars['ID']['input'];
   plugged: Scalars['Boolean']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: removes a picture or a file at once, also if entities still refer to it. It cannot be sent again while they do. */
 export type MutationTakeDownFileArgs = {
   address: Scalars['String']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators: transfers leadership to this node. */
 export type MutationTransferLeadershipArgs = {
   to: Scalars['ID']['input'];
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** For operators, through the command `undelete`: puts deleted entities back under their ids, and adds associations. No triggers run. */
 export type MutationUndeleteEntitiesArgs = {
   rows: ReadonlyArray<Scalars['String']['input']>;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Ends the friendship of two users. */
 export type MutationUnfriendArgs = {
   input: UnfriendInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Removes a user's like from a status. */
 export type MutationUnlikeStatusArgs = {
   input: UnlikeInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes an entity of any declared type. */
 export type MutationUpdateEntityArgs = {
   input: UpdateEntityInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes a status. */
 export type MutationUpdateStatusArgs = {
   input: UpdateStatusInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes all entities of the type Status that meet the conditions, in one commit. There can be at most 1,000. */
 export type MutationUpdateStatusesArgs = {
   input: UpdateStatusesInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes a user. */
 export type MutationUpdateUserArgs = {
   input: UpdateUserInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Changes all entities of the type User that meet the conditions, in one commit. There can be at most 1,000. */
 export type MutationUpdateUsersArgs = {
   input: UpdateUsersInput;
 };
 
 
-/**
- * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
- *
- * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
- * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
- */
+/** Creates a User, or changes the one that has its handle. The fields that are not given then stay. */
 export type MutationUpsertUserArgs = {
   input: CreateUserInput;
 };
@@ -2091,7 +1914,7 @@ export type Query = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The association of this type from one entity to another. Null if there is none. */
 export type QueryAssociationArgs = {
   from: Scalars['ID']['input'];
   to: Scalars['ID']['input'];
@@ -2099,7 +1922,7 @@ export type QueryAssociationArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The associations of one type that start at an entity, newest first. */
 export type QueryAssociationsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2113,7 +1936,7 @@ export type QueryAssociationsArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** All entities of a declared type, newest first. Read from the database. */
 export type QueryEntitiesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2123,14 +1946,20 @@ export type QueryEntitiesArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The entity of a declared type with this key. Null if there is none. */
 export type QueryEntityArgs = {
   key: Scalars['String']['input'];
   type: Scalars['String']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/**
+ * The shortest path of friendships between two users, including both. Null if there is none within `maxLength`. If several paths are equally
+ * short, the same one is returned until the graph changes.
+ *
+ * Fails with NOT_FOUND if one of the users does not exist. Fails with LIMIT_EXCEEDED if the search would have to read more than 100,000 friends or
+ * visit more than 20,000 users, or if it meets users with more than 5,000 friends from both ends.
+ */
 export type QueryFriendPathArgs = {
   from: Scalars['ID']['input'];
   maxLength?: InputMaybe<Scalars['Int']['input']>;
@@ -2138,56 +1967,64 @@ export type QueryFriendPathArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** For `import` and `seed`: for each entity, the mark of the row from which it was made, if it has one. Clients that rules bind are refused. */
 export type QueryImportMarksArgs = {
   ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The users with the most friends. Read from the database. */
 export type QueryMostConnectedArgs = {
   first?: InputMaybe<Scalars['Int']['input']>;
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The outcome of the mutation that was sent with this idempotency key. */
 export type QueryMutationStatusArgs = {
   idempotencyKey: Scalars['String']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The entity with this id. Null if there is none. */
 export type QueryNodeArgs = {
   id: Scalars['ID']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The entities with these ids, in the same order. Null for ids without an entity. */
 export type QueryNodesArgs = {
   ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** Statuses chosen at random. Read from the database. */
 export type QueryRandomStatusesArgs = {
   count: Scalars['Int']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** Users chosen at random. Read from the database. */
 export type QueryRandomUsersArgs = {
   count: Scalars['Int']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/**
+ * The users on the first page of `searchUsers`, which also leads to the rest. If some may be missing, `extensions.instaface.partial` contains
+ * `search`: the words are so frequent that not all users with them were looked at, or the index is still built, as after an upgrade.
+ */
 export type QuerySearchArgs = {
   first?: InputMaybe<Scalars['Int']['input']>;
   text: Scalars['String']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/**
+ * Entities of the type Status that have all words of a text in `text`, each at least by its beginning or as a part of a longer word.
+ * Accents, case and other ways to type a letter do not matter. Those with the very words come first, those with a typing error in one of
+ * them last.
+ * `totalCount` is null if there are more than 10,000. Read from the database.
+ */
 export type QuerySearchStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2200,7 +2037,12 @@ export type QuerySearchStatusesArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/**
+ * Entities of the type User that have all words of a text in `handle` and `name`, each at least by its beginning or as a part of a longer word.
+ * Accents, case and other ways to type a letter do not matter. Those with the very words come first, those with a typing error in one of
+ * them last.
+ * `totalCount` is null if there are more than 10,000. Read from the database.
+ */
 export type QuerySearchUsersArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2213,13 +2055,13 @@ export type QuerySearchUsersArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The status with this id. Null if there is none. */
 export type QueryStatusArgs = {
   id: Scalars['ID']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** All statuses, newest first. Read from the database. */
 export type QueryStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2231,13 +2073,13 @@ export type QueryStatusesArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** Numbers about the entities of the type Status. They are exact. Read from the database. */
 export type QueryStatusesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** For `import` and `seed`: for each unique value of a row, what a trigger has made of it, if anything. Clients that rules bind are refused. */
 export type QueryTidiedKeysArgs = {
   property: Scalars['String']['input'];
   type: Scalars['String']['input'];
@@ -2245,20 +2087,20 @@ export type QueryTidiedKeysArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** Stored data whose types this node's schema does not declare. */
 export type QueryUndeclaredArgs = {
   all?: Scalars['Boolean']['input'];
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** The user with this id or this handle. Give exactly one of them. Null if there is none. */
 export type QueryUserArgs = {
   handle?: InputMaybe<Scalars['String']['input']>;
   id?: InputMaybe<Scalars['ID']['input']>;
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** All users, newest first. Read from the database. */
 export type QueryUsersArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2270,7 +2112,7 @@ export type QueryUsersArgs = {
 };
 
 
-/** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
+/** Numbers about the entities of the type User. They are exact. Read from the database. */
 export type QueryUsersAggregateArgs = {
   where?: InputMaybe<UserFilter>;
 };
@@ -2386,7 +2228,7 @@ export type Status = Entity & Node & {
 };
 
 
-/** A text that a user posted. */
+/** The users who like it, the latest like first. */
 export type StatusLikedByArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2400,13 +2242,13 @@ export type StatusLikedByArgs = {
 };
 
 
-/** A text that a user posted. */
+/** The URL, width and height of `pictures`. */
 export type StatusPicturesDetailsArgs = {
   size?: InputMaybe<PictureSize>;
 };
 
 
-/** A text that a user posted. */
+/** The statuses that reply to this one, the latest first. */
 export type StatusRepliesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2420,7 +2262,7 @@ export type StatusRepliesArgs = {
 };
 
 
-/** A text that a user posted. */
+/** Numbers about `replies`. They are exact. Read from the database. */
 export type StatusRepliesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
 };
@@ -2440,13 +2282,13 @@ export type StatusAggregate = {
 };
 
 
-/** Numbers about entities of the type Status. */
+/** How many groups there are. Null if there are more than 10,000. */
 export type StatusAggregateGroupCountArgs = {
   by: ReadonlyArray<StatusAggregateKey>;
 };
 
 
-/** Numbers about entities of the type Status. */
+/** The same for the groups of entities that have the same values. The largest groups come first, unless `orderBy` is given. */
 export type StatusAggregateGroupsArgs = {
   by: ReadonlyArray<StatusAggregateKey>;
   first?: InputMaybe<Scalars['Int']['input']>;
@@ -2528,7 +2370,7 @@ export type StatusConnection = {
 };
 
 
-/** A page of a list of Status. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type StatusConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -2645,10 +2487,7 @@ export type Subscription = {
 };
 
 
-/**
- * Subscriptions work over WebSocket (graphql-transport-ws) and server-sent events. A subscription that fails sends a last result with `errors`, and
- * completes. If it cannot continue without a gap, the code is HISTORY_GONE: read the data again, and subscribe from the commit that you read.
- */
+/** Associations that are added to, changed in or removed from the lists of these entities, in the order of their commits. After a reconnection a change may arrive twice. */
 export type SubscriptionAssociationsChangedArgs = {
   from: ReadonlyArray<Scalars['ID']['input']>;
   fromCommit?: InputMaybe<Scalars['LogIndex']['input']>;
@@ -2657,8 +2496,11 @@ export type SubscriptionAssociationsChangedArgs = {
 
 
 /**
- * Subscriptions work over WebSocket (graphql-transport-ws) and server-sent events. A subscription that fails sends a last result with `errors`, and
- * completes. If it cannot continue without a gap, the code is HISTORY_GONE: read the data again, and subscribe from the commit that you read.
+ * The events of all nodes: roles, votes, messages, commits, cache activity. Frequent events are summarized once a second. The events of
+ * one process of a node come in order and without gaps: `previous` is the sequence of its last event that passed the filter.
+ *
+ * To continue a stream, pass the last positions as `after`. If events are missing, the stream ends with HISTORY_GONE. That happens if a
+ * position is too old or unknown, if events of another node were lost on the way, or if the client is about ten minutes behind.
  */
 export type SubscriptionClusterEventsArgs = {
   after?: InputMaybe<ReadonlyArray<EventPosition>>;
@@ -2666,30 +2508,21 @@ export type SubscriptionClusterEventsArgs = {
 };
 
 
-/**
- * Subscriptions work over WebSocket (graphql-transport-ws) and server-sent events. A subscription that fails sends a last result with `errors`, and
- * completes. If it cannot continue without a gap, the code is HISTORY_GONE: read the data again, and subscribe from the commit that you read.
- */
+/** Changes of all entities of these types, in the order of their commits. After a reconnection a change may arrive twice. */
 export type SubscriptionEntitiesChangedArgs = {
   fromCommit?: InputMaybe<Scalars['LogIndex']['input']>;
   types: ReadonlyArray<Scalars['String']['input']>;
 };
 
 
-/**
- * Subscriptions work over WebSocket (graphql-transport-ws) and server-sent events. A subscription that fails sends a last result with `errors`, and
- * completes. If it cannot continue without a gap, the code is HISTORY_GONE: read the data again, and subscribe from the commit that you read.
- */
+/** Changes of these entities, in the order of their commits. After a reconnection a change may arrive twice. */
 export type SubscriptionEntityChangedArgs = {
   fromCommit?: InputMaybe<Scalars['LogIndex']['input']>;
   ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
-/**
- * Subscriptions work over WebSocket (graphql-transport-ws) and server-sent events. A subscription that fails sends a last result with `errors`, and
- * completes. If it cannot continue without a gap, the code is HISTORY_GONE: read the data again, and subscribe from the commit that you read.
- */
+/** All new statuses. */
 export type SubscriptionStatusPostedArgs = {
   fromCommit?: InputMaybe<Scalars['LogIndex']['input']>;
 };
@@ -2705,7 +2538,7 @@ export type TimelineConnection = {
 };
 
 
-/** A page of the statuses that a user posted or liked. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type TimelineConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];
@@ -2763,7 +2596,7 @@ export type Undeclared = {
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** An association list of one of these types. */
 export type UndeclaredAssociationsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
@@ -2772,7 +2605,7 @@ export type UndeclaredAssociationsArgs = {
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** All entities of one of these types, newest first. Read from the database. */
 export type UndeclaredEntitiesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
@@ -2780,19 +2613,19 @@ export type UndeclaredEntitiesArgs = {
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** The number of stored entities of any type, for `instaface check`. */
 export type UndeclaredStoredCountArgs = {
   type: Scalars['String']['input'];
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** Entities as they are stored, without secrets, for `instaface check`. Its format may change. */
 export type UndeclaredStoredEntitiesArgs = {
   ids: ReadonlyArray<Scalars['Float']['input']>;
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** The internal ids of the stored entities of any type, newest first, for `instaface check`. Its format may change. */
 export type UndeclaredStoredIdsArgs = {
   before?: InputMaybe<Scalars['Float']['input']>;
   length: Scalars['Int']['input'];
@@ -2800,7 +2633,7 @@ export type UndeclaredStoredIdsArgs = {
 };
 
 
-/** Stored data whose types this node's schema does not declare, because a schema file is missing or was removed. `instaface export` reads it too. */
+/** The newest associations of lists as they are stored, for `instaface check`. Its format may change. */
 export type UndeclaredStoredListsArgs = {
   from: ReadonlyArray<Scalars['Float']['input']>;
   length: Scalars['Int']['input'];
@@ -3052,7 +2885,7 @@ export type User = Entity & Node & {
 };
 
 
-/** A person. */
+/** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true and `extensions.instaface.partial` contains `feed`. */
 export type UserFeedArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3061,7 +2894,7 @@ export type UserFeedArgs = {
 };
 
 
-/** A person. */
+/** The friends of this user, the latest friendship first. Friendships are symmetric. */
 export type UserFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3075,13 +2908,13 @@ export type UserFriendsArgs = {
 };
 
 
-/** A person. */
+/** The friendship between this user and another user. Null if they are not friends. */
 export type UserFriendshipArgs = {
   with: Scalars['ID']['input'];
 };
 
 
-/** A person. */
+/** The statuses that this user likes, the latest like first. */
 export type UserLikesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3095,13 +2928,13 @@ export type UserLikesArgs = {
 };
 
 
-/** A person. */
+/** Numbers about `likes`. They are exact. Read from the database. */
 export type UserLikesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
 };
 
 
-/** A person. */
+/** The friends that this user and another user have in common, in the order of this user's friends. */
 export type UserMutualFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
@@ -3109,7 +2942,11 @@ export type UserMutualFriendsArgs = {
 };
 
 
-/** A person. */
+/**
+ * What others did for this user, the latest first. The `path` of an edge tells what it was. For `friendRequests`, `friends` and `statuses.likedBy` the node is
+ * the other user, and for `statuses.replies` it is the reply. `from` is the status that was liked or replied to, one of the user's 500 newest.
+ * People whom the user has blocked or muted are left out.
+ */
 export type UserNoticesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3122,13 +2959,13 @@ export type UserNoticesArgs = {
 };
 
 
-/** A person. */
+/** The URL, width and height of `picture`. */
 export type UserPictureDetailsArgs = {
   size?: InputMaybe<PictureSize>;
 };
 
 
-/** A person. */
+/** The statuses of this user, newest first. */
 export type UserStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3142,13 +2979,13 @@ export type UserStatusesArgs = {
 };
 
 
-/** A person. */
+/** Numbers about `statuses`. They are exact. Read from the database. */
 export type UserStatusesAggregateArgs = {
   where?: InputMaybe<StatusFilter>;
 };
 
 
-/** A person. */
+/** The statuses that this user posted or liked, newest first. */
 export type UserTimelineArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -3207,7 +3044,7 @@ export type UserConnection = {
 };
 
 
-/** A page of a list of User. */
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
 export type UserConnectionCountBeforeArgs = {
   cursor?: InputMaybe<Scalars['String']['input']>;
   max?: Scalars['Int']['input'];

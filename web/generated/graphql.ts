@@ -1,10 +1,10 @@
 /* eslint-disable */
+import type { TypedDocumentNode as DocumentNode } from '@graphql-typed-document-node/core';
+import { gql } from 'urql';
 /** Internal type. DO NOT USE DIRECTLY. */
 type Exact<T extends { [key: string]: unknown }> = { [K in keyof T]: T[K] };
 /** Internal type. DO NOT USE DIRECTLY. */
 export type Incremental<T> = T | { [P in keyof T]?: P extends ' $fragmentName' | '__typename' ? T[P] : never };
-import type { TypedDocumentNode as DocumentNode } from '@graphql-typed-document-node/core';
-import { gql } from 'urql';
 /** The kinds of changes. */
 export type ChangeKind =
   /** Created or added. */
@@ -116,10 +116,7 @@ export type OwnEdgesQueryVariables = Exact<{
 }>;
 
 
-export type OwnEdgesQuery = { associations: { edges: Array<{ node:
-        | { id: string }
-        | { id: string }
-       | null }> } | null };
+export type OwnEdgesQuery = { associations: { edges: Array<{ node: { id: string } | null }> } | null };
 
 export type LikeCountsFragment = { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
 

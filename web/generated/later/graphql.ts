@@ -1,10 +1,10 @@
 /* eslint-disable */
+import type { TypedDocumentNode as DocumentNode } from '@graphql-typed-document-node/core';
+import { gql } from 'urql';
 /** Internal type. DO NOT USE DIRECTLY. */
 type Exact<T extends { [key: string]: unknown }> = { [K in keyof T]: T[K] };
 /** Internal type. DO NOT USE DIRECTLY. */
 export type Incremental<T> = T | { [P in keyof T]?: P extends ' $fragmentName' | '__typename' ? T[P] : never };
-import type { TypedDocumentNode as DocumentNode } from '@graphql-typed-document-node/core';
-import { gql } from 'urql';
 /** An association to add or to change. */
 export type AssociationInput = {
   /** The entity at which it starts. */
@@ -1218,7 +1218,7 @@ export const FoundFriendsDocument = gql`
     query FoundFriends($text: String!, $id: ID!, $first: Int!, $after: String) {
   searchUsers(
     text: $text
-    where: {friends: {some: {id: {eq: $id}}}}
+    where: { friends: { some: { id: { eq: $id } } } }
     first: $first
     after: $after
   ) {
