@@ -153,7 +153,8 @@ describeWithService('the layout of an app', findChromium(), (chromium: ChromiumS
       await lines.getByText('createPerson').waitFor();
       for (const text of ['commit.', 'idempotencyKey', 'person-1']) await expectOnScreen(lines.getByText(text));
       await page.getByRole('button', { name: 'Show Documentation Explorer' }).click();
-      const links = page.getByRole('region', { name: 'Documentation Explorer' }).getByRole('link');
+      const docs = page.getByRole('region', { name: 'Documentation Explorer' });
+      const links = docs.getByRole('link');
       await expectOnScreen(links.getByText('cheer'));
       expect((await links.allInnerTexts()).slice(0, 6)).toEqual([
         'Person',
@@ -164,9 +165,9 @@ describeWithService('the layout of an app', findChromium(), (chromium: ChromiumS
         'cheer',
       ]);
       await links.getByText('Activity', { exact: true }).first().click();
-      await links.getByText('best5kSeconds').waitFor();
-      await page.getByRole('link', { name: 'Go back to Docs' }).click();
-      await links.getByText('RoleEvent').waitFor();
+      await docs.getByRole('button', { name: 'best5kSeconds' }).waitFor();
+      await page.getByRole('link', { name: 'Go back to Root' }).click();
+      await docs.getByRole('button', { name: 'RoleEvent' }).waitFor();
     });
   });
 });

@@ -190,7 +190,7 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await page.getByRole('link', { name: 'Playground' }).click();
     await page.locator('.graphiql-query-editor .view-lines').getByText('tools').waitFor({ timeout });
     const sent = page.waitForRequest((request) => request.postData()?.includes('query Read') === true);
-    await page.locator('.graphiql-execute-button').click();
+    await page.locator('.graphiql-execute-button-primary').click();
     expect((await sent).headers()['authorization']).toMatch(/^Bearer as:bob;by=./);
     await page.locator('.graphiql-response').getByText('Saw').waitFor();
     await page

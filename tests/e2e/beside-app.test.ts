@@ -90,7 +90,7 @@ describeWithService('the console beside an app', findChromium(), (chromium: Chro
     await Promise.all([page.waitForEvent('load'), click('View as operator again')]);
     await page.getByRole('link', { name: 'Playground' }).click();
     await page.locator('.graphiql-query-editor .view-lines').first().waitFor();
-    await page.locator('.graphiql-execute-button').click();
+    await page.locator('.graphiql-execute-button-primary').click();
     await page.locator('.graphiql-response').getByText('"data"').waitFor();
     expect(await page.evaluate(`localStorage['instaface.session']`)).toBe('of the app');
     expect(await page.evaluate('JSON.stringify(localStorage)')).not.toContain('renewal');

@@ -51,7 +51,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     await page.getByRole('link', { name: 'Query it' }).click();
     await page.locator('.graphiql-query-editor .view-lines').first().waitFor({ timeout: boundMs });
     await page.getByRole('tab', { name: 'Write', exact: true }).click();
-    await page.locator('.graphiql-execute-button').click();
+    await page.locator('.graphiql-execute-button-primary').click();
     const answer = page.locator('.graphiql-response .view-lines').first();
     await expect.poll(() => answer.innerText(), { timeout: boundMs }).toContain('"commit"');
     expect(await askForData(url, '{ product(code: "example") { code } }')).toEqual({ product: { code: 'example' } });

@@ -81,7 +81,7 @@ describeWithService('the client below a path', isMissing(nginx) ? nginx : found,
       ['WatchCluster', '"appliedIndex"'],
     ] as const) {
       await page.getByRole('tab', { name: tab, exact: true }).click();
-      await page.locator('.graphiql-execute-button').click();
+      await page.locator('.graphiql-execute-button-primary').click();
       await expect.poll(() => result.innerText(), { timeout: slowMs }).toContain(text);
     }
     expect([troubles, outside]).toEqual([[], []]);

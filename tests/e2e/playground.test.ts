@@ -36,7 +36,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
   const written = async (page: Page) => (await editor(page).innerText()).replaceAll('\u00a0', ' ');
   const result = async (page: Page) =>
     (await page.locator('.graphiql-response .view-lines').first().innerText()).replaceAll('\u00a0', ' ');
-  const run = async (page: Page) => page.locator('.graphiql-execute-button').click();
+  const run = async (page: Page) => page.locator('.graphiql-execute-button-primary').click();
   const shows = async (page: Page, text: string | RegExp) => {
     let shown = '';
     const isShown = async (): Promise<boolean> => (shown = await result(page)).search(text) >= 0;
@@ -172,9 +172,29 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
+  it('can be entered by keyboard, and takes the letters that are shortcuts elsewhere', async () => {
+    const { page, close } = await visit(`/playground?q=${packed('{ __typename }')}`);
+    await page.locator('.graphiql-query-editor .graphiql-editor').press('Enter');
+    await page.keyboard.type('# t gd j/?');
+    await expect.poll(() => written(page)).toContain('# t gd j/?');
+    await close();
+  });
+
+  it('takes the theme that the reader chooses, as the page does', async () => {
+    const { page, close } = await visit('/playground', { colorScheme: 'light' });
+    const background = () => page.evaluate('getComputedStyle(document.documentElement).backgroundColor');
+    const light = await background();
+    await page.getByRole('button', { name: 'Theme: system' }).click();
+    await page.getByRole('button', { name: 'Theme: light' }).click();
+    await page.locator('.graphiql-query-editor .monaco-editor.vs-dark').waitFor();
+    await expect.poll(background).not.toBe(light);
+    expect(await axeViolations(page, ['color-contrast'])).toEqual([]);
+    await close();
+  });
+
   it('has space for variables on a phone', async () => {
     const { page, close } = await visit('/playground', { viewport: { width: 360, height: 740 } });
-    await page.getByRole('button', { name: 'Variables', exact: true }).click();
+    await page.getByRole('button', { name: 'Show editor tools' }).click();
     // Fails if the response covers the editor.
     await page.locator('.graphiql-editor-tool .view-lines').first().click();
     await page.keyboard.type('{ "first": 2');

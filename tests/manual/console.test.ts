@@ -89,7 +89,7 @@ describePage('docs/console.md', (manual) => {
 
     await go('Playground');
     await page.locator('.graphiql-query-editor .view-lines').getByText('tools').first().waitFor();
-    await page.locator('.graphiql-execute-button').click();
+    await page.locator('.graphiql-execute-button-primary').click();
     await page.getByRole('table', { name: 'The plans of the lists' }).waitFor();
     await picture(page, 'playground');
 

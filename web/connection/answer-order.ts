@@ -81,7 +81,9 @@ export function keepLiveAnswers(cache: Exchange): Exchange {
   const ofRepeated = {};
   const repeat: Exchange = ({ forward }) => {
     const latest = new Map<number, OperationResult>();
-    const forget = ({ kind, key }: Operation): void => void (kind === 'teardown' && latest.delete(key));
+    const forget = ({ kind, key }: Operation): void => {
+      if (kind === 'teardown') latest.delete(key);
+    };
     const withNewer = (result: OperationResult): OperationResult[] => {
       const { kind, key, query } = result.operation;
       const isLive = kind === 'subscription' && query.definitions.some(hasLiveDirective);

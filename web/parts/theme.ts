@@ -25,7 +25,7 @@ function remembered(): Theme {
   return THEMES.find((one) => one === found) ?? 'system';
 }
 
-/** All colours are `light-dark()` pairs, so one property of the root decides. */
+/** All colours are `light-dark()` pairs, so one attribute of the root decides. */
 function apply(next: Theme): void {
-  document.documentElement.style.colorScheme = next === 'system' ? 'light dark' : next;
+  document.documentElement.dataset['scheme'] = next;
 }

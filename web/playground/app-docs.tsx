@@ -3,18 +3,18 @@ import {
   DocExplorer,
   FieldLink,
   SchemaDocumentation,
-  Search,
+  SearchRow,
 } from '@graphiql/plugin-doc-explorer';
 import { TypeLink, useDocExplorer } from '@graphiql/plugin-doc-explorer';
-import { useGraphiQL } from '@graphiql/react';
+import { PanelHeader, useGraphiQL } from '@graphiql/react';
 import type { GraphQLObjectType } from 'graphql';
 import type { ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { AppNamesDocument } from '../generated/later/graphql.ts';
 import { isOwnType } from '../social/use-declared.ts';
 
-/** GraphiQL's documentation with another first page. GraphiQL renders the `DocExplorerStore` only for its own, so the page has to. */
-export const appDocs = { ...DOC_EXPLORER_PLUGIN, content: AppDocs };
+/** GraphiQL's documentation with another first page. It is changed in place: GraphiQL's store and shortcut work only with this very object. */
+export const appDocs = Object.assign(DOC_EXPLORER_PLUGIN, { content: AppDocs });
 
 /** The first page begins with what the app has declared. All that the schema has follows below. */
 function AppDocs(): ReactNode {
@@ -34,13 +34,9 @@ function AppDocs(): ReactNode {
   const writes = types.flatMap((type) => [type.create, type.update, type.delete]);
   const ownWrites = mutations.map(({ name }) => name);
   return (
-    <section className="graphiql-doc-explorer" aria-label="Documentation Explorer">
-      <div className="graphiql-doc-explorer-header">
-        <div className="graphiql-doc-explorer-header-content">
-          <div className="graphiql-doc-explorer-title">Docs</div>
-        </div>
-        <Search />
-      </div>
+    <section className="graphiql-doc-explorer graphiql-side-panel-content" aria-label="Documentation Explorer">
+      <PanelHeader title="Schema Explorer" />
+      <SearchRow />
       <div className="graphiql-doc-explorer-content">
         <Names title="Types" links={typeLinks} />
         <Names title="Queries of the app" links={fieldLinks(query, queries)} />

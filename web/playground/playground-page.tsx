@@ -1,12 +1,10 @@
 import { useBlocker, useNavigate } from '@tanstack/react-router';
-import { GraphiQL } from 'graphiql';
+import { GraphiQL, HISTORY_PLUGIN, type GraphiQLProps } from 'graphiql';
 import { Suspense, use, useRef, useState, useEffect } from 'react';
-import type { ComponentProps, KeyboardEvent, ReactNode } from 'react';
+import type { KeyboardEvent, ReactNode, RefObject } from 'react';
 import { useGraphiQL, useGraphiQLActions } from '@graphiql/react';
-import { DocExplorerStore } from '@graphiql/plugin-doc-explorer';
-import { Plus, X, Link2 } from 'lucide-react';
-import type { Sink } from '#server/client/client.ts';
-import { graph, pagePath } from '../connection/page-client.ts';
+import { Plus, X, Link2, RefreshCw } from 'lucide-react';
+import { pagePath } from '../connection/page-client.ts';
 import { loadingPage } from '../chunks.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
 import { browserStorage } from '../parts/stored.ts';
@@ -15,8 +13,8 @@ import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
 import { AnswerSources } from './answer-sources.tsx';
 import { appDocs } from './app-docs.tsx';
 import { examples } from './examples.ts';
-import { plansOption, PlansSwitch } from './plans-switch.tsx';
-import { namedByItsDocument, isStream, post } from './run-operation.ts';
+import { PlansSwitch } from './plans-switch.tsx';
+import { transport } from './run-operation.ts';
 import { urlOfOperation, unpackText, type TabContent } from './operation-url.ts';
 import 'graphiql/setup-workers/vite';
 import '@graphiql/react/style.css';
@@ -26,15 +24,15 @@ import 'graphiql/graphiql.css';
 import '../styles/graphiql.css';
 import '../styles/playground.css';
 
-// These files replace GraphiQL's single style sheet, which contains ninety fonts. The client has its own.
+// These files replace GraphiQL's single style sheet, which contains its fonts. The client has its own.
 
-type GraphiQlProps = ComponentProps<typeof GraphiQL>;
-type Fetcher = GraphiQlProps['fetcher'];
+const plugins = [HISTORY_PLUGIN];
 
 /** The initial content of the editors: what the URL contains, otherwise what the reader last wrote there, otherwise the examples. */
 interface Opening {
   readonly query: string | null;
   readonly variables: string | null;
+  readonly operationName: string | undefined;
   readonly tabs: readonly TabContent[];
 }
 
@@ -43,46 +41,62 @@ export function PlaygroundPage(): ReactNode {
   const { q, v, op } = useValidSearch(playgroundSearchOf);
   useKeptAddress();
   // Read once, from the URL with which the page was opened. Later the URL follows the editors.
-  const [opening] = useState(() => open({ q, v }));
+  const [opening] = useState(() => open({ q, v, op }));
   return (
     <Suspense fallback={loadingPage}>
-      <Editors opening={opening} operationName={op} />
+      <Editors opening={opening} />
     </Suspense>
   );
 }
 
-function Editors(props: { readonly opening: Promise<Opening>; readonly operationName: string | undefined }): ReactNode {
-  const { query, variables, tabs } = use(props.opening);
+function Editors(props: { readonly opening: Promise<Opening> }): ReactNode {
+  const { query, variables, operationName, tabs } = use(props.opening);
   const theme = useTheme();
   const wayOut = useWayOut();
   const onTabChange = useAddress();
+  const container = useRef<HTMLDivElement>(null);
   return (
     <div className="playground" onKeyDownCapture={wayOut}>
       <PlaygroundHead />
       <GraphiQL
-        fetcher={fetcher}
+        transport={transport}
         defaultTabs={[...tabs]}
         {...(query === null ? {} : { initialQuery: query })}
         {...(variables === null ? {} : { initialVariables: variables })}
-        {...(props.operationName === undefined ? {} : { operationName: props.operationName })}
+        plugins={plugins}
+        brand={<OperationTabs />}
+        containerRef={container}
         referencePlugin={appDocs}
         storage={editorStorage}
         forcedTheme={theme}
         showPersistHeadersSettings={false}
         onTabChange={onTabChange}
       >
-        <GraphiQL.Logo>
-          <DocExplorerStore>
-            <OperationTabs />
-          </DocExplorerStore>
-          <EditorLook />
-        </GraphiQL.Logo>
+        <EditorLook />
+        <ChosenOperation name={operationName} />
+        <NoBanner container={container} />
         <GraphiQL.Footer>
           <AnswerSources />
         </GraphiQL.Footer>
       </GraphiQL>
     </div>
   );
+}
+
+/** Selects the operation that the URL names, once the editor has read its text. */
+function ChosenOperation({ name }: { readonly name: string | undefined }): null {
+  const hasEditor = useGraphiQL(({ queryEditor }) => queryEditor !== undefined);
+  const actions = useGraphiQLActions();
+  useEffect(() => {
+    if (hasEditor && name !== undefined) actions.setOperationName(name);
+  }, [hasEditor, name, actions]);
+  return null;
+}
+
+/** GraphiQL marks its top bar as the banner of the page. The console has its own, and a page may have only one. */
+function NoBanner({ container }: { readonly container: RefObject<HTMLElement | null> }): null {
+  useEffect(() => container.current?.querySelector('[role=banner]')?.removeAttribute('role'), [container]);
+  return null;
 }
 
 /** Gives the editors the font of the page, and wraps long lines, so that nothing runs off them. */
@@ -93,8 +107,9 @@ function EditorLook(): null {
   const response = useGraphiQL(({ responseEditor }) => responseEditor);
   useEffect(() => {
     const fontFamily = getComputedStyle(document.documentElement).getPropertyValue('--mono');
+    // Without `editContext` they take keys in a text area. GraphiQL focuses that on Enter, and the page's shortcuts leave it alone.
     for (const editor of [query, variables, headers, response])
-      editor?.updateOptions({ fontFamily, fontSize: 13, wordWrap: 'on', wrappingIndent: 'indent' });
+      editor?.updateOptions({ fontFamily, fontSize: 13, wordWrap: 'on', wrappingIndent: 'indent', editContext: false });
     query?.updateOptions({ folding: false, lineDecorationsWidth: 8, scrollbar: { verticalScrollbarSize: 6 } });
   }, [query, variables, headers, response]);
   return null;
@@ -103,29 +118,17 @@ function EditorLook(): null {
 /** GraphiQL asks for the `length` only after a write has failed, which none does here. */
 const editorStorage = { ...browserStorage, length: 0, clear: () => browserStorage.removeAll('graphiql:') };
 
-async function open({ q, v }: { readonly q: string | undefined; readonly v: string | undefined }): Promise<Opening> {
+async function open({ q, v, op }: Readonly<Record<'q' | 'v' | 'op', string | undefined>>): Promise<Opening> {
   const [query, variables, shown] = await Promise.all([unpackText(q), unpackText(v), examples()]);
-  if (query === null) return { query, variables: null, tabs: shown };
+  if (query === null) return { query, variables: null, operationName: undefined, tabs: shown };
   // On a first visit these tabs are opened, and the first one must have the content of the editors.
-  return { query, variables, tabs: [{ query, variables }, ...shown] };
+  return { query, variables, operationName: op, tabs: [{ query, variables }, ...shown] };
 }
-
-const fetcher: Fetcher = (params, options) => {
-  const variables = (params.variables ?? {}) as Record<string, unknown>;
-  const { query, operationName } = namedByItsDocument({ ...params, variables });
-  // GraphiQL asks for the schema by itself. That answer is long and has no plans, so it should come from the cache.
-  const extensions = operationName === 'IntrospectionQuery' ? undefined : plansOption();
-  const operation = { query, variables, extensions, ...(operationName ? { operationName } : {}) };
-  if (!isStream(operation)) return post(operation, options?.headers ?? {});
-  return {
-    subscribe: (sink: unknown) => ({ unsubscribe: graph.subscribe(operation, sink as Sink<never>) }),
-  } as Awaited<ReturnType<Fetcher>>;
-};
 
 const settledAfterMs = 400;
 
 /** Writes the content of the open tab into the URL after a pause in typing. */
-function useAddress(): NonNullable<GraphiQlProps['onTabChange']> {
+function useAddress(): NonNullable<GraphiQLProps['onTabChange']> {
   const navigate = useNavigate({ from: '/playground' });
   const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
   return ({ tabs, activeTabIndex }) => {
@@ -175,10 +178,7 @@ function useWayOut(): (event: KeyboardEvent) => void {
   };
 }
 
-/**
- * Replaces GraphiQL's tabs, which have a button inside a button and so cannot be read by screen readers. Arrow keys move along the tabs,
- * Delete closes the active one.
- */
+/** The tabs, which stand in GraphiQL's top bar. Arrow keys move along them, Delete closes the active one. */
 export function OperationTabs(): ReactNode {
   const tabs = useGraphiQL(({ tabs: all }) => all);
   const active = useGraphiQL(({ activeTabIndex }) => activeTabIndex);
@@ -215,6 +215,7 @@ export function OperationTabs(): ReactNode {
       </div>
       {tabs.length > 1 ? <IconButton icon={X} size={14} label="Close this tab" onClick={() => close(active)} /> : null}
       <IconButton icon={Plus} size={14} label="New tab" onClick={() => actions.addTab()} />
+      <IconButton icon={RefreshCw} size={14} label="Load the schema again" onClick={() => void actions.introspect()} />
     </div>
   );
 }

@@ -1,59 +1,74 @@
+import type { GraphiQLProps } from 'graphiql';
 import { OperationTypeNode, Kind, parse, type ExecutionResult, type OperationDefinitionNode } from 'graphql';
+import type { Sink } from '#server/client/client.ts';
 import { connection, graph } from '../connection/page-client.ts';
 import { tokenNeed } from '../connection/token.ts';
+import { plansOption } from './plans-switch.tsx';
+import { iterate } from './iterate.ts';
+
+type Transport = NonNullable<GraphiQLProps['transport']>;
+type TransportRequest = Parameters<Transport['send']>[0];
+type TransportResponse = Awaited<Extract<ReturnType<Transport['send']>, Promise<unknown>>>;
 
 interface Operation {
   readonly query: string;
-  readonly operationName?: string | null;
-  readonly variables?: Readonly<Record<string, unknown>> | null;
-  readonly extensions?: Readonly<Record<string, unknown>> | undefined;
+  readonly operationName?: string;
+  readonly variables: Readonly<Record<string, unknown>>;
+  readonly extensions: Readonly<Record<string, unknown>> | undefined;
 }
 
+/** Runs the operations of GraphiQL over the page's own connection. */
+export const transport: Transport = {
+  url: '/graphql',
+  method: 'POST',
+  supportedMethods: ['POST'],
+  send(request) {
+    const { query, operationName, variables = {} } = request;
+    // GraphiQL asks for the schema by itself. That answer is long and has no plans, so it should come from the cache.
+    const extensions = operationName === 'IntrospectionQuery' ? undefined : plansOption();
+    const operation = { query, variables, extensions, ...(operationName ? { operationName } : {}) };
+    return isStream(operation) ? stream(operation) : post(operation, request);
+  },
+};
+
 /** Subscriptions and live queries go over the socket of the page. A document that does not parse is sent by `post`, and the node returns the error. */
-export function isStream({ query, operationName }: Operation): boolean {
+function isStream({ query, operationName }: Operation): boolean {
   const [only, ...others] = operationsIn(query).filter(({ name }) => !operationName || name?.value === operationName);
   if (only === undefined || others.length > 0) return false;
   const { operation, directives = [] } = only;
   return operation === OperationTypeNode.SUBSCRIPTION || directives.some(({ name }) => name.value === 'live');
 }
 
+function stream(operation: Operation): AsyncIterable<TransportResponse> {
+  const startMs = performance.now();
+  return iterate((sink: Sink<TransportResponse>) =>
+    graph.subscribe(operation, { ...sink, next: (body: ExecutionResult) => sink.next(responseOf(body, startMs)) }),
+  );
+}
+
 /** Sends a query or a mutation to the connected node, once and as it is, so that the reader sees what that node answers. */
-export async function post(
-  { query, operationName, variables, extensions }: Operation,
-  ownHeaders: Readonly<Record<string, string>>,
-): Promise<ExecutionResult> {
+async function post(operation: Operation, { headers, signal }: TransportRequest): Promise<TransportResponse> {
   const token = await graph.token();
+  const startMs = performance.now();
   const response = await fetch(`${connection.origin}/graphql`, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
       accept: 'application/graphql-response+json, application/json',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-      ...Object.fromEntries(new Headers(ownHeaders)),
+      ...Object.fromEntries(new Headers(headers)),
     },
-    body: JSON.stringify({
-      query,
-      variables: variables ?? {},
-      extensions,
-      ...(operationName ? { operationName } : {}),
-    }),
+    body: JSON.stringify(operation),
+    signal: signal ?? null,
   });
-  if (response.status === 401) tokenNeed.set('asked');
-  return (await response.json()) as ExecutionResult;
+  const { status, statusText } = response;
+  if (status === 401) tokenNeed.set('asked');
+  const answer = responseOf((await response.json()) as ExecutionResult, startMs);
+  return { ...answer, ok: answer.ok && response.ok, status, statusText };
 }
 
-/**
- * Corrects the operation name if the document has a single operation. GraphiQL reads the name a moment after a tab was opened, so a run
- * before that would use the name from the previous tab. A document with several operations, or one that does not parse, is sent unchanged,
- * and the node returns the error.
- */
-export function namedByItsDocument<Named extends { readonly query: string; readonly operationName?: string | null }>(
-  operation: Named,
-): Named {
-  const names = operationsIn(operation.query).map(({ name }) => name?.value ?? null);
-  const { operationName } = operation;
-  if (!operationName || names.length !== 1 || names[0] === operationName) return operation;
-  return { ...operation, operationName: names[0] };
+function responseOf(body: ExecutionResult, startMs: number): TransportResponse {
+  return { ok: body.errors === undefined, body, timing: { totalMs: performance.now() - startMs }, size: {} };
 }
 
 /** Empty if the document does not parse. */

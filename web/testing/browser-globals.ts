@@ -5,4 +5,4 @@ const storage = { getItem: () => null, setItem: () => undefined, removeItem: () 
 vi.stubGlobal('localStorage', storage);
 vi.stubGlobal('sessionStorage', storage);
 vi.stubGlobal('location', new URL('http://10.0.0.1:4000/'));
-vi.stubGlobal('document', { querySelector: () => null, documentElement: { style: {} } });
+vi.stubGlobal('document', { querySelector: () => null, documentElement: { dataset: {} } });
