@@ -1,6 +1,6 @@
 /** Reads and prints GraphQL inputs outside of an operation, and words what is wrong with inputs. */
 import { coerceInputValue, Kind, print, validateInputValue } from 'graphql';
-import type { GraphQLError, GraphQLInputType, ValueNode } from 'graphql';
+import type { ArgumentNode, GraphQLError, GraphQLInputType, ObjectFieldNode, ValueNode } from 'graphql';
 
 /** Coerces a value. `refuse` gets the first mistake, and its path within the value. */
 export function coercedInput(
@@ -16,7 +16,11 @@ export function coercedInput(
 export function valueText(value: ValueNode): string {
   if (value.kind === Kind.LIST) return `[${value.values.map(valueText).join(', ')}]`;
   if (value.kind !== Kind.OBJECT) return print(value);
-  return `{${value.fields.map((field) => `${field.name.value}: ${valueText(field.value)}`).join(', ')}}`;
+  return `{${value.fields.map(memberText).join(', ')}}`;
+}
+
+export function memberText({ name, value }: ArgumentNode | ObjectFieldNode): string {
+  return `${name.value}: ${valueText(value)}`;
 }
 
 const unknownField =

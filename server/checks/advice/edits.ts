@@ -4,7 +4,7 @@ import type { ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'gr
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { directiveOf, directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
-import { valueText } from '#server/declarations/input-values.ts';
+import { memberText, valueText } from '#server/declarations/input-values.ts';
 
 /** An edit of the rules. */
 export type Edit =
@@ -103,13 +103,7 @@ function directivesAfter(node: Editable, edit: Edit | NameEdit): Directives {
   const kept = written?.arguments?.filter(({ name }) => name.value === 'onDelete' || name.value === 'properties');
   return [
     ...directives.filter((each) => each !== written),
-    ...parseDirectives(
-      namesText(
-        edit,
-        kept?.map(({ name, value }) => `${name.value}: ${valueText(value)}`),
-      ),
-      node,
-    ),
+    ...parseDirectives(namesText(edit, kept?.map(memberText)), node),
   ];
 }
 

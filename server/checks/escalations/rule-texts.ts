@@ -1,5 +1,6 @@
 /** Writes parts of rules as a schema states them, for advice. */
-import { Kind, parseConstValue, print, type ConstObjectFieldNode } from 'graphql';
+import { Kind, parseConstValue, type ConstObjectFieldNode } from 'graphql';
+import { memberText } from '#server/declarations/input-values.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import { clausesOf, textsOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName, shownText } from '#server/graph/schema-names.ts';
@@ -101,7 +102,7 @@ export function limitText({ text }: Clause, { property, values, argument = 'wher
     value.fields.every((each) => ['eq', 'in'].includes(each.name.value));
   const kept = present.kind === Kind.OBJECT ? present.fields.filter((field) => !isReplaced(field)) : [];
   if (kept.some(({ name }) => own.startsWith(`{ ${name.value}:`))) return `{ and: [${stated}, ${own}] }`;
-  return `{ ${[own.slice(2, -2), ...kept.map(print)].join(', ')} }`;
+  return `{ ${[own.slice(2, -2), ...kept.map(memberText)].join(', ')} }`;
 }
 
 /** Such as `{ role: { in: [MEMBER, ADMIN] } }`. */
