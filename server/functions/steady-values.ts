@@ -46,10 +46,24 @@ export function replaceClockAndRandom(): void {
     apply: () => new Date().toString(),
   });
   Object.assign(Date.prototype, { constructor: Date });
+  if ('Temporal' in globalThis) replaceTemporalClock();
   repeatDraws(Math, 'random');
   repeatDraws(globalThis.crypto, 'randomUUID');
   for (const name of ['randomUUID', 'randomInt', 'randomBytes'] as const) repeatDraws(crypto, name);
   syncBuiltinESMExports();
+}
+
+function replaceTemporalClock(): void {
+  const { Now } = Temporal;
+  const realInstant = Now.instant.bind(Now);
+  Now.instant = () => {
+    const nowMs = steadyNow();
+    return nowMs === null ? realInstant() : Temporal.Instant.fromEpochMilliseconds(nowMs);
+  };
+  Now.zonedDateTimeISO = (zone = Now.timeZoneId()) => Now.instant().toZonedDateTimeISO(zone);
+  Now.plainDateTimeISO = (zone) => Now.zonedDateTimeISO(zone).toPlainDateTime();
+  Now.plainDateISO = (zone) => Now.zonedDateTimeISO(zone).toPlainDate();
+  Now.plainTimeISO = (zone) => Now.zonedDateTimeISO(zone).toPlainTime();
 }
 
 export function withSteadyValues(run: SteadyRun, trigger: () => void): void {

@@ -25,6 +25,10 @@ test('a trigger can stamp its entity with the time or a random value', async () 
     expect(stamp).toBe(createdAt);
   }
   expect(await graph.query('{ runs { totalCount } }')).toEqual({ runs: { totalCount: 4 } });
+  for (const code of ['Temporal.Now.instant()', 'Temporal.Now.plainDateTimeISO("UTC").toString() + "Z"']) {
+    const { stamp, createdAt } = await create(code);
+    expect(Temporal.Instant.from(stamp).epochNanoseconds).toBe(Temporal.Instant.from(createdAt).epochNanoseconds);
+  }
   for (const code of ['Math.random()', 'randomUUID()', 'crypto.randomUUID()', 'randomBytes(9).toString("hex")'])
     expect((await create(code)).stamp).not.toBe((await create(code)).stamp);
   expect((await create('Number(before?.stamp ?? 0) + 1')).stamp).toBe('1');
