@@ -167,6 +167,8 @@ test('requests that wait behind others on a connection count, also those that ne
   const { occupy, stats, unread } = await served(20);
   const health = 'GET /health/live HTTP/1.1\r\nhost: localhost\r\n\r\n';
   const socket = unread(get(texts(2)));
+  // The count changes while the answer is made.
+  await once(socket, 'readable');
   await expect.poll(() => stats().bytes).toBeGreaterThan(19e6);
   const before = stats().bytes;
   socket.write(health.repeat(100));
