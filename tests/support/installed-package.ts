@@ -60,7 +60,7 @@ export function installPackage(folder: string, source: string): void {
   npm(folder, 'install', '--no-fund', source);
 }
 
-function npm(cwd: string, ...args: readonly string[]): string {
+export function npm(cwd: string, ...args: readonly string[]): string {
   return execFileSync('npm', args, {
     cwd,
     // As on a machine without a compiler. Otherwise an install from git spends minutes on optional addons of testcontainers.
