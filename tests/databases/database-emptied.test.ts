@@ -1,11 +1,11 @@
 // Goal: if the database is replaced by an empty one, the nodes fill it again, even if nobody writes. Method: drop the schema while three
 // nodes run in this process, then send a query that only the database can answer.
-import { createConnection } from 'mysql2/promise';
 import { expect, it, onTestFinished } from 'vitest';
 import { createUser, idOf, read } from '#tests/support/graphs/graph-operations.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 /** A query that only the database can answer. */
 const users = { kind: 'entities-of-type', type: 'User', before: null, length: 5 } as const;
@@ -22,7 +22,7 @@ describeWithService('a cluster over MySQL', database, (service) => {
     await waitFor('the database to have it', () => leader.health().materializedIndex >= user.commit.index);
     const schema = new URL(databaseUrl).pathname.slice(1);
     // Does not select the schema, because the leader ends such sessions when it claims the database again.
-    const connection = await createConnection(new URL('/', databaseUrl).href);
+    const connection = await connectToMysql(new URL('/', databaseUrl).href);
     onTestFinished(() => connection.end());
     await connection.query(`drop database ${schema}`);
     // The leader may be quicker.

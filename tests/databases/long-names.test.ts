@@ -1,5 +1,4 @@
 /** Goal: long names of types work in MySQL and MariaDB as they do in SQLite, also in tables that version 0.1.0 has created. */
-import { createConnection } from 'mysql2/promise';
 import { expect, it } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
@@ -8,6 +7,7 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 const database = await sharedDatabase();
 
@@ -51,7 +51,7 @@ describeWithService('names in MySQL', database, (service) => {
       await write(store, 2, 1);
     });
     const tables = ['entity', 'entity_key', 'entity_type_count'];
-    const connection = await createConnection(url);
+    const connection = await connectToMysql(url);
     for (const table of tables) {
       await connection.query(`delete from ${table}`);
       await connection.query(`alter table ${table} modify type varchar(64) not null`);
@@ -62,7 +62,7 @@ describeWithService('names in MySQL', database, (service) => {
       await store.claim(claimOf(3));
       await write(store, 3, 2);
     });
-    const later = await createConnection(url);
+    const later = await connectToMysql(url);
     const [rows] = await later.query(
       "select table_name as tableName, character_maximum_length as length from information_schema.columns where table_schema = database() and column_name in ('type', 'name') and data_type = 'varchar'",
     );

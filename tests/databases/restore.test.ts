@@ -3,11 +3,11 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { findProgram } from '#tests/support/services/service-process.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 const script = join(import.meta.dirname, '..', '..', 'server', 'operations', 'databases');
 
@@ -37,7 +37,7 @@ describeWithService('a restored database', service, (database) => {
   test('equals the backup, or stays unchanged if the backup is incomplete', async () => {
     const url = database.freshUrl();
     const graph = new URL(url).pathname.slice(1);
-    const connection = await createConnection(url.replace(/\/\w+$/, ''));
+    const connection = await connectToMysql(url.replace(/\/\w+$/, ''));
     onTestFinished(() => connection.end());
     const marks = async (): Promise<unknown> => (await connection.query(`select * from ${graph}.materialized`))[0];
     await connection.query(`create database ${graph}`);

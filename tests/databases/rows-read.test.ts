@@ -1,6 +1,6 @@
 // Goal: the cost of a page depends neither on the length of its list nor on its position in it. Method: the server counts the rows that it
 // reads for pages of lists in which thousands of entries have the same word, value or time.
-import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
+import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -15,6 +15,7 @@ import type { DatabaseService } from '#tests/support/services/service.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { claimOf } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 /** With 20,000, MariaDB does not yet choose all of its bad plans. */
 const users = 60_000;
@@ -134,7 +135,7 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
     await store.open();
     await store.claim(claimOf(1));
     // The store ends other sessions that use its schema.
-    server = await createConnection(new URL('/', url).href);
+    server = await connectToMysql(new URL('/', url).href);
     const schema = new URL(url).pathname.slice(1);
     // Building an index reads rows too.
     await waitFor('the indexes', async () => {

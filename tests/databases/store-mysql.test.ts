@@ -1,5 +1,5 @@
 /** Only for MySQL and MariaDB: rights, passwords, sessions that outlive their clients, lost answers, and unavailable servers. */
-import { createConnection, type Connection } from 'mysql2/promise';
+import type { Connection } from 'mysql2/promise';
 import { expect, it, onTestFinished } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { valueForm } from '#server/graph/query/property-indexes.ts';
@@ -13,6 +13,7 @@ import { describeWithService, isMissing, privateDatabase } from '#tests/support/
 import { entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 const database = await privateDatabase();
 const first = claimOf(1);
@@ -418,12 +419,12 @@ function schemaOf(url: string): string {
 
 async function connect(url: string): Promise<Connection> {
   const { hostname: host, port, username: user, password } = new URL(url);
-  return createConnection({ host, port: Number(port), user, password, database: schemaOf(url) });
+  return connectToMysql({ host, port: Number(port), user, password, database: schemaOf(url) });
 }
 
 async function admin(url: string, act: (connection: Connection) => Promise<void>): Promise<void> {
   const { hostname: host, port, username: user, password } = new URL(url);
-  const connection = await createConnection({ host, port: Number(port), user, password });
+  const connection = await connectToMysql({ host, port: Number(port), user, password });
   await act(connection);
   await connection.end();
 }

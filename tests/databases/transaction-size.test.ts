@@ -1,7 +1,6 @@
 // Goal: whatever makes a transaction too large for the server, its rows arrive, and nobody reads half an entry. Method: a
 // server whose binary log takes transactions of 32 KiB.
 import { join } from 'node:path';
-import { createConnection } from 'mysql2/promise';
 import { beforeAll, expect, it } from 'vitest';
 import { newFolder } from '#tests/functions/app-with-functions.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -14,6 +13,7 @@ import { privateDatabaseServer } from '#tests/support/services/private-database.
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
 const ids = Array.from({ length: 100 }, (_, nth) => (nth + 1) as EntityId);
@@ -26,7 +26,7 @@ const [full, empty] = [
 ];
 
 async function run(url: string, statement: string): Promise<unknown> {
-  const connection = await createConnection(url);
+  const connection = await connectToMysql(url);
   const [rows] = await connection.query(statement);
   await connection.end();
   return [rows].flat()[0];

@@ -1,7 +1,6 @@
 // Goal: if the primary dies, nothing is lost although its replica lagged behind. Method: start two private servers, and
 // keep the last writes from the second. Promote it and restart the nodes with it one by one. It must then contain every
 // acknowledged mutation.
-import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import { askForData, startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { privateDatabaseServer } from '#tests/support/services/private-database.ts';
@@ -9,6 +8,7 @@ import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 const stepMsMax = 60_000;
 
@@ -20,7 +20,7 @@ async function startServer(serverId: number): Promise<DatabaseService> {
 }
 
 async function run(server: DatabaseService, ...statements: readonly string[]): Promise<readonly unknown[]> {
-  const connection = await createConnection(server.url.replace(/\/instaface$/, ''));
+  const connection = await connectToMysql(server.url.replace(/\/instaface$/, ''));
   try {
     let rows: unknown = [];
     for (const statement of statements) [rows] = await connection.query(statement);

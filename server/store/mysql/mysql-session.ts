@@ -43,6 +43,8 @@ export class MysqlSession {
       password,
       ...(schema === null ? {} : { database: schema }),
       ...(tls === 'off' ? {} : { ssl: { rejectUnauthorized: tls !== 'unverified', verifyIdentity: tls === 'on' } }),
+      // Without TLS, MySQL 8 takes a password only if it is encrypted with the key that the server sends.
+      allowPublicKeyRetrieval: true,
       charset: 'UTF8MB4_BIN',
       connectTimeout: timeoutMs,
       enableKeepAlive: true,

@@ -38,7 +38,7 @@ export function marksFor(values: readonly unknown[]): string {
 }
 
 async function openMysql(url: URL): Promise<PeerDatabase> {
-  const server = await createConnection(new URL('/', url).href);
+  const server = await createConnection({ uri: new URL('/', url).href, allowPublicKeyRetrieval: true });
   await server.query(`create database if not exists \`${url.pathname.slice(1)}\``);
   await server.end();
   const pool = createPool({ uri: url.href, connectionLimit: connections });

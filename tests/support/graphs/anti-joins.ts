@@ -1,5 +1,6 @@
-import { createConnection, type RowDataPacket } from 'mysql2/promise';
+import type { RowDataPacket } from 'mysql2/promise';
 import { associationInverses } from './association-inverses.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 /** The inverse of the type of `a`. */
 const inverse = `case a.type ${[...associationInverses].map(([type, its]) => `when '${type}' then '${its}'`).join(' ')} end`;
@@ -19,7 +20,7 @@ const joins = {
 
 /** Describes the inconsistencies of a graph in MySQL. Empty if associations, inverses and counts agree. */
 export async function antiJoins(url: string): Promise<readonly string[]> {
-  const connection = await createConnection(url);
+  const connection = await connectToMysql(url);
   try {
     const found: string[] = [];
     for (const [what, sql] of Object.entries(joins)) {

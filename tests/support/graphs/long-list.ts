@@ -1,8 +1,8 @@
 import { DatabaseSync } from 'node:sqlite';
-import { createConnection } from 'mysql2/promise';
 import { encodeCursor, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, type EntityId } from '#server/graph/identifiers.ts';
 import { sqliteFileOf } from '#server/store/open-store.ts';
+import { connectToMysql } from '#tests/support/services/mysql-connection.ts';
 
 /** Number of friends of the person. The data looks as if a thousand commits had added a thousand each. */
 export const longListLength = 1_000_000;
@@ -87,7 +87,7 @@ export async function runAll(databaseUrl: string, statements: readonly string[])
     database.close();
     return;
   }
-  const connection = await createConnection(databaseUrl);
+  const connection = await connectToMysql(databaseUrl);
   try {
     for (const sql of statements) await connection.query(sql);
   } finally {

@@ -1,5 +1,5 @@
-import { createConnection } from 'mysql2/promise';
 import type { DatabaseService } from './service.ts';
+import { connectToMysql } from './mysql-connection.ts';
 
 let schemas = 0;
 
@@ -50,7 +50,7 @@ export async function mysqlService(options: {
 /** The first value of the first row as text. */
 async function query(url: string, sql: string): Promise<string> {
   const { hostname, port, username, password } = new URL(url);
-  const connection = await createConnection({
+  const connection = await connectToMysql({
     host: hostname,
     port: Number(port || 3306),
     user: decodeURIComponent(username),

@@ -1,7 +1,7 @@
-import { createConnection } from 'mysql2/promise';
 import { expect, it } from 'vitest';
 import { answersPing } from './redis-server.ts';
 import { describeWithService, privateDatabase, privateRedis } from './services.ts';
+import { connectToMysql } from './mysql-connection.ts';
 
 const database = await privateDatabase();
 const redis = await privateRedis();
@@ -14,7 +14,7 @@ describeWithService('a database for tests', database, (service) => {
   it.runIf(service.faults !== null)('keeps committed data after a kill and a restart', async () => {
     const url = new URL(service.url);
     const connect = () =>
-      createConnection({ host: url.hostname, port: Number(url.port), user: url.username, password: url.password });
+      connectToMysql({ host: url.hostname, port: Number(url.port), user: url.username, password: url.password });
     const before = await connect();
     before.on('error', () => {});
     await before.query('create database kept');

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { createConnection } from 'mysql2/promise';
+import { connectToMysql } from './mysql-connection.ts';
 
 /** The distinct statements that a database received. */
 export interface StatementLog {
@@ -16,7 +16,7 @@ export function sqliteStatementLog(file: string): StatementLog {
 /** Enables the server's general query log. Needs a user who may set global variables. */
 export async function mysqlStatementLog(url: string): Promise<StatementLog> {
   const run = async (...statements: readonly string[]): Promise<unknown> => {
-    const connection = await createConnection(url);
+    const connection = await connectToMysql(url);
     try {
       let rows: unknown = [];
       for (const sql of statements) [rows] = await connection.query(sql);
