@@ -4,8 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { installPackage } from '#tests/support/installed-package.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { edit, newStarterApp, prepareServerFiles, serversMissing, site, siteAddress, until } from './deployed-app.ts';
 import { root } from './examples.ts';
@@ -316,4 +318,6 @@ function packFormerRelease(file: string): void {
   const build = `await (await import('./server/build/build-parts.ts')).buildProgram('dist');`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', build], { cwd: folder });
   execFileSync('tar', ['-czf', file, '--exclude=./node_modules', '--transform=s/^\\./package/', '.'], { cwd: folder });
+  // The machine has no network, so npm's cache must have the Node that this release brings.
+  installPackage(testFolder(), file);
 }
