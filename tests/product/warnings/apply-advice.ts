@@ -1,6 +1,7 @@
 /** Edits a schema as the words of a warning tell its author to. It knows nothing of how the advice came about. */
-import { Kind, parse, parseConstValue, print, valueFromASTUntyped, visit } from 'graphql';
+import { Kind, parse, print, valueFromASTUntyped, visit } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode } from 'graphql';
+import { valueText } from '#server/declarations/input-values.ts';
 
 /** One path of a directive, with its other arguments as text. */
 interface Line {
@@ -50,7 +51,7 @@ function isNamed({ directive, right, path, conditions }: Line, found: Record<str
   const { rest = '' } = found;
   if (rest === ' without conditions') return Object.keys(conditions).length === 0;
   const stated = Object.values(conditions);
-  return rest === '' || (stated.length > 0 && stated.every((text) => rest.includes(print(parseConstValue(text)))));
+  return rest === '' || (stated.length > 0 && stated.every((text) => rest.includes(text)));
 }
 
 /** Rewrites the rules of a type or field. At a type, `write` becomes the three rights that it stands for. */
@@ -71,7 +72,9 @@ function withLines(sdl: string, place: string, change: (lines: readonly Line[]) 
 
 function linesOf({ name, arguments: stated = [] }: ConstDirectiveNode, isAtType: boolean): readonly Line[] {
   const conditions = Object.fromEntries(
-    stated.filter((each) => conditionNames.has(each.name.value)).map((each) => [each.name.value, print(each.value)]),
+    stated
+      .filter((each) => conditionNames.has(each.name.value))
+      .map((each) => [each.name.value, valueText(each.value)]),
   );
   const pathsIn = (value: ConstValueNode): readonly (string | null)[] => {
     const paths = [valueFromASTUntyped(value)].flat().map(String);
