@@ -18,6 +18,7 @@ import {
   type DocumentNode,
   type GraphQLSchema,
 } from 'graphql';
+import { inputMessage } from '#server/declarations/input-values.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 
 /** The rules that a changed schema can break. */
@@ -46,9 +47,9 @@ export function mistakesInDocuments({ texts }: FunctionsCode, typeDefs: Document
   if (documents.length === 0) return [];
   const schema = buildASTSchema(typeDefs, { assumeValid: true });
   return documents.flatMap(({ file, source, text, start }) =>
-    errorsOf(text, schema).map(({ message, positions }) => {
-      const line = source.slice(0, start + (positions?.[0] ?? 0)).split('\n').length;
-      return `${relative(folder, file)}:${line}: this operation will fail: ${message}`;
+    errorsOf(text, schema).map((error) => {
+      const line = source.slice(0, start + (error.positions?.[0] ?? 0)).split('\n').length;
+      return `${relative(folder, file)}:${line}: this operation will fail: ${inputMessage(error)}`;
     }),
   );
 }
