@@ -10,7 +10,7 @@ export function refuseOldNode(env) {
   const version = (found.stdout ?? '').trim();
   const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number);
   if (major > nodeVersionMin[0] || (major === nodeVersionMin[0] && minor >= nodeVersionMin[1])) return;
-  // Node 26 does not start without the system's libatomic, and says so here.
+  // If Node cannot start, such as without libatomic, this prints the reason.
   process.stderr.write(found.stderr ?? '');
   process.stderr.write(
     `Instaface runs on Node ${nodeVersionMin.join('.')} or newer; found ${version || 'none'}. On Linux (x64, arm64) npm installs ` +

@@ -75,7 +75,7 @@ function adviceOnDirective(directive: string, { definitions }: DocumentNode): st
 
 /**
  * Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil.
- * Returns the schema without what has no effect, but graphql-js would refuse. Released apps may have that.
+ * Returns the schema without invalid defaults and `@deprecated(reason: null)`. graphql-js refuses both, but released apps may have them.
  */
 export function checkedTypes(written: DocumentNode): DocumentNode {
   const errors = new SchemaErrors();
