@@ -62,7 +62,7 @@ export async function startProxy(
   const [port = 0] = await freePorts(1);
   const server = new ServiceProcess({
     command: (folder) => [program, '-e', 'stderr', '-p', folder, '-c', join(folder, 'nginx.conf')],
-    answers: () => isOpen(port),
+    answers: () => servesConnections(port),
   });
   const [withTls, belowPath] = codeBlocks(operating, { chapter: 'Behind a proxy', language: 'nginx' });
   const text = readFileSync(shipped, 'utf8')
@@ -113,6 +113,15 @@ function settings(folder: string): string {
     pid ${join(folder, 'pid')};
     http {
       ${parts.map((part) => `${part}_temp_path ${join(folder, part)};`).join('\n')}`;
+}
+
+/** nginx opens its port before it has allocated its connections, which take 6 MB. Only afterwards does it close a connection that has ended. */
+function servesConnections(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, '127.0.0.1').on('error', () => {});
+    socket.once('close', (hadError) => resolve(!hadError));
+    socket.resume().end();
+  });
 }
 
 export function isOpen(port: number): Promise<boolean> {
