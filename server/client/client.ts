@@ -197,8 +197,8 @@ export class Client implements Operations {
   readonly live: Follow = (document: AnyDocument, variables?: object, signal?: AbortSignal) =>
     endable((returned) => {
       const operation = { query: document, variables };
-      const isOfEvents = kindOf(requestOf(operation)) === 'subscription';
-      return follow((sink) => this.watch(operation, sink), { isOfEvents, signal, returned });
+      const keepsLatestOnly = kindOf(requestOf(operation)) !== 'subscription';
+      return follow((sink) => this.watch(operation, sink), { keepsLatestOnly, signal, returned });
     });
 
   /**

@@ -1,10 +1,11 @@
 import type { GraphiQLProps } from 'graphiql';
 import { OperationTypeNode, Kind, parse, type ExecutionResult, type OperationDefinitionNode } from 'graphql';
 import type { Sink } from '#server/client/client.ts';
+import { endable } from '#server/client/endable.ts';
+import { iterate } from '#server/client/iterate.ts';
 import { connection, graph } from '../connection/page-client.ts';
 import { tokenNeed } from '../connection/token.ts';
 import { plansOption } from './plans-switch.tsx';
-import { iterate } from './iterate.ts';
 
 type Transport = NonNullable<GraphiQLProps['transport']>;
 type TransportRequest = Parameters<Transport['send']>[0];
@@ -41,9 +42,9 @@ function isStream({ query, operationName }: Operation): boolean {
 
 function stream(operation: Operation): AsyncIterable<TransportResponse> {
   const startMs = performance.now();
-  return iterate((sink: Sink<TransportResponse>) =>
-    graph.subscribe(operation, { ...sink, next: (body: ExecutionResult) => sink.next(responseOf(body, startMs)) }),
-  );
+  const start = (sink: Sink<TransportResponse>) =>
+    graph.subscribe(operation, { ...sink, next: (body: ExecutionResult) => sink.next(responseOf(body, startMs)) });
+  return endable((returned) => iterate(start, { returned }));
 }
 
 /** Sends a query or a mutation to the connected node, once and as it is, so that the reader sees what that node answers. */
