@@ -24,7 +24,7 @@ import { SDLValidationContext, type SDLValidationRule } from 'graphql/validation
 import { propertyKinds } from '#server/graph/declarations.ts';
 import { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, locationOf } from './type-nodes.ts';
-import { valueText } from './input-values.ts';
+import { inputMessage, valueText } from './input-values.ts';
 
 /** `broken`: types whose definitions could not be parsed, so that references to them are no further errors. `scalars`: those of modules. */
 export function sdlErrors(
@@ -76,8 +76,9 @@ function adviceOnDirective(directive: string, { definitions }: DocumentNode): st
 /**
  * Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil.
  * Returns the schema without invalid defaults and `@deprecated(reason: null)`. graphql-js refuses both, but released apps may have them.
+ * `late` gets a warning for each such default.
  */
-export function checkedTypes(written: DocumentNode): DocumentNode {
+export function checkedTypes(written: DocumentNode, late: SchemaErrors): DocumentNode {
   const errors = new SchemaErrors();
   const typeDefs = visit(written, { Directive: (node) => (isIdleDeprecation(node) ? null : undefined) });
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
@@ -87,7 +88,7 @@ export function checkedTypes(written: DocumentNode): DocumentNode {
       errors.addError(error, adviceOnField(error, typeDefs));
   errors.end();
   return found.some(({ message }) => invalidDefault.test(message))
-    ? withoutInvalidDefaults(typeDefs, schema)
+    ? withoutInvalidDefaults(typeDefs, schema, late)
     : typeDefs;
 }
 
@@ -98,13 +99,18 @@ function isIdleDeprecation({ name, arguments: given = [] }: DirectiveNode): bool
   return name.value === 'deprecated' && given.some(({ value }) => value.kind === Kind.NULL);
 }
 
-function withoutInvalidDefaults(typeDefs: DocumentNode, schema: GraphQLSchema): DocumentNode {
+function withoutInvalidDefaults(typeDefs: DocumentNode, schema: GraphQLSchema, late: SchemaErrors): DocumentNode {
   return visit(typeDefs, {
     InputValueDefinition({ defaultValue, ...node }) {
       const type = typeFromAST(schema, node.type);
       const errors: GraphQLError[] = [];
       if (defaultValue && isInputType(type)) validateInputLiteral(defaultValue, type, (error) => errors.push(error));
-      return errors.length === 0 ? undefined : node;
+      if (errors[0] === undefined) return undefined;
+      late.warn(
+        node,
+        `the default of ${node.name.value} has no effect, since it is invalid. ${inputMessage(errors[0])}`,
+      );
+      return node;
     },
   });
 }

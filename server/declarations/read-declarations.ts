@@ -53,9 +53,9 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const further = [...sdlErrors(document, broken, scalars), ...unanswered];
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const unchecked = withNullableProperties(document, declared.declarations);
-  const typeDefs = options.path || options.text ? checkedTypes(unchecked) : unchecked;
-  const functionFields = functionFieldsIn(document, calls);
   const late = new SchemaErrors();
+  const typeDefs = options.path || options.text ? checkedTypes(unchecked, late) : unchecked;
+  const functionFields = functionFieldsIn(document, calls);
   for (const { at, message } of warnings) late.warn(at, message);
   warnOfIdleDirectives(document, { sources, calls, errors: late });
   warnOfOpenFunctions(functionFields, declared.declarations, late);
