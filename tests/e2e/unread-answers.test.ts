@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { programFolder } from '#server/config/program-folder.ts';
 import { serveGateway } from '#server/gateway/testing/served-gateway.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
-import { findNginx, isOpen, startProxy, type NginxProgram } from '#tests/support/services/nginx.ts';
+import { findNginx, startProxy, type NginxProgram } from '#tests/support/services/nginx.ts';
 import { findProgram, ServiceProcess } from '#tests/support/services/service-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -98,7 +98,7 @@ async function startCaddy(nodePort: number) {
       '--config',
       join(folder, 'Caddyfile'),
     ],
-    answers: async () => (await isOpen(port)) && hasCertificate(port),
+    answers: () => hasCertificate(port),
   });
   onTestFinished(() => server.stop());
   const own = `{\nlocal_certs\nskip_install_trust\nhttp_port ${httpPort}\nhttps_port ${port}\ndefault_bind 127.0.0.1\n`;

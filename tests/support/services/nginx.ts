@@ -123,14 +123,3 @@ function servesConnections(port: number): Promise<boolean> {
     socket.resume().end();
   });
 }
-
-export function isOpen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1');
-    socket.once('error', () => resolve(false));
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-  });
-}
