@@ -222,8 +222,7 @@ export interface NodeReport {
   readonly cache: CacheReport;
   /** It has been ready, and all its caches are warm. */
   readonly isWarm: boolean;
-  /** For mixed nodes of 0.8.0: their reports lack it. */
-  readonly isDiskFull?: boolean;
+  readonly isDiskFull: boolean;
   readonly uptimeSeconds: number;
   readonly version: string;
   /** Why it is not ready, and what an operator should know of. Everybody may read it. */

@@ -1,5 +1,4 @@
-import { GraphError, type Client } from '#server/client/client.ts';
-import { UsageError } from '#server/config/usage-error.ts';
+import type { Client } from '#server/client/client.ts';
 import { inHalves } from '#server/graph/schema-change/read-stored-values.ts';
 import type { StoredValues } from '#server/graph/schema-change/stored-values.ts';
 
@@ -8,16 +7,8 @@ const idsPerQueryMax = 1_000;
 /** The stored values of a running cluster, read through its API. Only operators may. */
 export function valuesAt(client: Pick<Client, 'query'>): StoredValues {
   async function ask<Value>(parameters: string, field: string, variables: Record<string, unknown>): Promise<Value> {
-    try {
-      const document = `query Stored(${parameters}) { undeclared { value: ${field} } }`;
-      return (await client.query<{ undeclared: { value: Value } }>(document, variables)).undeclared.value;
-    } catch (error) {
-      // For mixed nodes of 0.8.0: they lack these fields.
-      if (!(error instanceof GraphError && /Cannot query field|Unknown field/.test(error.message))) throw error;
-      throw new UsageError(
-        'This node runs an earlier version, so rules cannot be compared on its data: name an upgraded node with --url.',
-      );
-    }
+    const document = `query Stored(${parameters}) { undeclared { value: ${field} } }`;
+    return (await client.query<{ undeclared: { value: Value } }>(document, variables)).undeclared.value;
   }
   const values: StoredValues = {
     count: (type) => ask('$type: String!', 'storedCount(type: $type)', { type }),

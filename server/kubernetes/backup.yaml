@@ -37,7 +37,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: backup
-              image: instaface:0.9.0
+              image: instaface:0.10.0
               # Older backups are deleted only after a new one is whole.
               command:
                 - sh

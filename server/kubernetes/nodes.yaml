@@ -95,7 +95,7 @@ spec:
           labelSelector: { matchLabels: { app: instaface } }
       containers:
         - name: node
-          image: instaface:0.9.0
+          image: instaface:0.10.0
           args: [node]
           ports:
             - { name: clients, containerPort: 4000 }

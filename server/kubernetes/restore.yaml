@@ -21,7 +21,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: restore
-          image: instaface:0.9.0
+          image: instaface:0.10.0
           # With RECOVER=1, it also founds a new cluster of instaface-0 from the restored database. The log of the old one is lost.
           command:
             - sh

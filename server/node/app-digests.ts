@@ -9,7 +9,7 @@ import type { FunctionsCode } from '#server/functions/messages.ts';
  */
 export function appDigestsOf(own: OwnSchema, definitions: readonly string[], code?: FunctionsCode): AppDigests {
   const texts = code && Object.values(code.texts).map((text) => text.replaceAll('\r\n', '\n'));
-  // For nodes of 0.8.0, which must get the same digest: the switches have the form of their variables.
+  // Nodes of every release must get the same digest, so the switches have the form of their variables.
   const switches = { ...(!own.social && { INSTAFACE_SOCIAL: '0' }), ...(own.accounts && { INSTAFACE_ACCOUNTS: '1' }) };
   return {
     schema: hash('sha256', JSON.stringify([definitions.toSorted(), switches])),

@@ -3,12 +3,13 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import sharp from 'sharp';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { restoreUntilCommand } from '#server/command-line/archive-commands.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
 import { holdFile } from '#server/config/hold-file.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { findCommits } from '#server/node/archive/find-commits.ts';
 import {
   ask,
@@ -17,6 +18,7 @@ import {
   startSteadyCluster,
   type TestCluster,
 } from '#tests/support/cluster/cluster-process.ts';
+import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import {
   fixtureNames,
   readFixture,
@@ -76,6 +78,8 @@ describe.each([
   ['backup file and archive of 0.7.0', 'triggers', fromBackup],
   ['data folder of 0.8.0', 'jobs', fromFolder],
   ['backup file and archive of 0.8.0', 'jobs', fromBackup],
+  ['data folder of 0.9.0', 'rights', fromFolder],
+  ['backup file and archive of 0.9.0', 'rights', fromBackup],
 ] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
@@ -265,3 +269,40 @@ test.each([
   const { text } = await checkCommand({ flags: { schema }, data, urls: null, json: true });
   expect(JSON.parse(text)).toMatchObject({ errors });
 });
+
+test.each([
+  ['with the same schema', '', []],
+  ['without the rule of a field', ' @access(read: [])', ['read Essay.notes']],
+])('the recorded rights of 0.9.0 are compared %s', async (_, removed, rights) => {
+  const fixture = readFixture('rights');
+  const [data, app] = [testFolder(), testFolder()];
+  cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
+  cpSync(join(fixture.data, '..', 'app'), app, { recursive: true });
+  const schema = join(app, 'instaface.graphql');
+  writeFileSync(schema, readFileSync(schema, 'utf8').replace(removed, ''));
+  const { text } = await checkCommand({ flags: { schema }, data, urls: null, json: true });
+  expect(JSON.parse(text)).toMatchObject({ errors: rights.map((right) => expect.stringContaining(right)) });
+});
+
+test('the export of 0.9.0 is imported with its files, texts and jobs', async () => {
+  const fixture = readFixture('rights');
+  const cluster = await startSteadyCluster({ nodes: 1, env: envOf(fixture) });
+  onTestFinished(() => cluster.stop());
+  const { url, options } = await cluster.leader();
+  const token = await operatorToken(options.secret);
+  const file = join(testFolder(), 'export.jsonl.gz');
+  cpSync(fixture.export, file);
+  vi.stubEnv('INSTAFACE_TOKEN', token);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const summary = await importGraph({ urls: [url], file, onProgress: () => {} });
+  expect(summary).toMatchObject({ entities: 693, associations: 101 });
+  type Answer = { readonly binder: { readonly papers: readonly string[] }; readonly gallery: { poster: string } };
+  const query = `{ album(title: "Coast") { rating } essay(title: "Open") { body }
+    binder(name: "Trip") { papers } gallery(name: "Hall") { poster } }`;
+  const answer = await askUntilAnswered<Answer>(url, query, {}, bearing(token));
+  expect(answer).toMatchObject({ album: { rating: 3.5 }, essay: { body: longText } });
+  expect(await (await fetch(`${url}/${answer.binder.papers[0]}`)).text()).toBe(await paper.text());
+  const poster = await (await fetch(`${url}/${answer.gallery.poster}`)).bytes();
+  expect((await sharp(poster).metadata()).width).toBe(sides.poster);
+  expect(await readReminders(url, bearing(token))).toEqual(reminders);
+}, 120_000);

@@ -34,6 +34,7 @@ const statuses = {
   files: 614,
   triggers: 630,
   jobs: 631,
+  rights: 631,
 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {

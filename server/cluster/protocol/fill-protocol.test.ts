@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.8.0 understand each other's fills. Method: they are compared with the forms that 0.8.0 has.
+// Goal: nodes of this version and of 0.9.0 understand each other's fills. Method: they are compared with the forms that 0.9.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';

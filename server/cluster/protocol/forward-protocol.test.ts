@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.8.0 understand each other's commands and answers. Method: they are compared with the forms that 0.8.0 has.
+// Goal: nodes of this version and of 0.9.0 understand each other's commands and answers. Method: they are compared with the forms that 0.9.0 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';

@@ -275,6 +275,7 @@ function placeholderReport(
     commitIndex: none,
     appliedIndex: none,
     isWarm: false,
+    isDiskFull: false,
     plugged: true,
     repairing: false,
     cache: { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0 },

@@ -32,6 +32,7 @@ export function clusterOfOne(id: NodeId): ClusterState {
           appliedIndex: index,
           plugged: true,
           isWarm: true,
+          isDiskFull: false,
           repairing: false,
           cache: { entries: 3, bytes: 4096, hits: 3, misses: 1, leaderFetches: 0, databaseFetches: 1 },
           uptimeSeconds: 12.5,

@@ -53,8 +53,7 @@ async function sendBatch(
     mergeAssociations: true,
     ...(functions === 'skipped' && { skipFunctions: true }),
     ...(isCopy && { asStored: true }),
-    // For mixed nodes of 0.8.0, which lack the field. Entities go to the node that has said that it knows it.
-    ...(allowsSharedEmails && input.operations.some((each) => 'createEntity' in each) && { allowSharedEmails: true }),
+    ...(allowsSharedEmails && { allowSharedEmails: true }),
   };
   const { batch } = await client.mutate<{
     batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };

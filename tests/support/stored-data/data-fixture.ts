@@ -17,11 +17,12 @@ export const fixtureNames = [
   'files',
   'triggers',
   'jobs',
+  'rights',
 ] as const;
 export type FixtureName = (typeof fixtureNames)[number];
 
 /** The release before this one: during an upgrade its nodes work together with today's. */
-export const formerRelease: FixtureName = 'jobs';
+export const formerRelease: FixtureName = 'rights';
 
 /** A data folder written by an earlier version, with the program of that version and the answers of its API. */
 export interface DataFixture {
@@ -36,6 +37,8 @@ export interface DataFixture {
   readonly backup: string;
   /** The archive of one node, from 0.3.0 on. Never give it to a node, which would remove its old segments. */
   readonly archive: string;
+  /** What `instaface export` wrote once the deletions had ended, from 0.9.0 on. */
+  readonly export: string;
   readonly contents: GraphContents;
   /** A JSON file with the edges of `listsOfPrints`, from 0.4.0 on. */
   readonly cursors: string;
@@ -52,6 +55,7 @@ export function readFixture(name: FixtureName): DataFixture {
     env: settingsOfApp(folder),
     backup: join(folder, 'backup.db'),
     archive: join(folder, 'archive'),
+    export: join(folder, 'export.jsonl.gz'),
     cursors: join(folder, 'cursors.json'),
     contents: JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as GraphContents,
   };

@@ -33,12 +33,13 @@ export function copyProgram(schemaFiles: Readonly<Record<string, string>>): Prog
   return { folder, program: join(folder, 'dist/instaface.js') };
 }
 
-/** The program of another version, from an archive of its sources. It uses today's packages, apart from those of `fixtures/packages`. */
+/** The program of another version, from an archive of its sources. It uses today's packages, or up to 0.8.0 those of `fixtures/packages`. */
 export function unpackProgram(archive: string): ProgramCopy {
   const folder = testFolder();
   const { status, stderr } = spawnSync('tar', ['-xzf', archive, '-C', folder], { encoding: 'utf8' });
   if (status !== 0) throw new Error(`${archive} cannot be unpacked: ${stderr}`);
-  const former = formerPackages();
+  const usesGraphql16 = readFileSync(join(folder, 'package.json'), 'utf8').includes('"graphql": "16.');
+  const former = usesGraphql16 ? formerPackages() : join(root, 'node_modules');
   const formerNames = new Set(readdirSync(former).filter((name) => name.startsWith('graphql')));
   mkdirSync(join(folder, 'node_modules'));
   for (const name of readdirSync(join(root, 'node_modules')))

@@ -1,13 +1,15 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/jobs
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/rights
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // That file is `git archive --format=tar.gz COMMIT package.json schema server consensus bot`, without tests and READMEs.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
-// idempotency keys, an unfinished large deletion, all that the files `fixture-*.ts` write, a backup file and an archive.
+// idempotency keys, an unfinished large deletion, all that the files `fixture-*.ts` write, the rule of a removed field,
+// a backup file, an archive and an export.
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { isDeepStrictEqual } from 'node:util';
 import { runBot } from '#bot/bot.ts';
 import { seedDemo } from '#bot/demo.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -19,11 +21,11 @@ import { freePorts } from '../free-ports.ts';
 import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
-import { writeApp, writeLostEssay } from './fixture-app.ts';
+import { bearing, writeApp, writeLostEssay } from './fixture-app.ts';
 import { writeFilesAndEmails } from './fixture-files.ts';
 import { listsOfPrints, readPrints, writeGallery } from './fixture-gallery.ts';
 import { writeReminders } from './fixture-reminders.ts';
-import { beginDeletingHall, writeRooms } from './fixture-rooms.ts';
+import { beginDeletingHall, messagesOfHall, writeRooms } from './fixture-rooms.ts';
 import { unpackProgram } from './program-copy.ts';
 
 /** Each is posted and liked by the user to be deleted, which makes the deletion take five commits. */
@@ -62,7 +64,7 @@ const env = {
   INSTAFACE_RETAINED_ENTRIES: '20',
   WRITES_FIXTURE: '1',
 };
-const cluster = await startWithApp();
+const cluster = await startWithApp(target);
 try {
   await writeGraph(cluster);
   const [url = ''] = cluster.urls;
@@ -94,10 +96,40 @@ try {
 } finally {
   await cluster.stop();
 }
+await writeExport(target);
 
-/** The app is written with accounts. The cluster then goes on without them, so that other clients need no tokens. */
-async function startWithApp(): Promise<TestCluster> {
-  const first = await startCluster({ program: old.program, env: { ...env, INSTAFACE_ACCOUNTS: '1' } });
+/** Exports from a copy of the stored data, with accounts, once its deletions have ended. */
+async function writeExport(folder: string): Promise<void> {
+  const settings = { ...settingsOfApp(folder), INSTAFACE_ACCOUNTS: '1' };
+  const copy = await startCluster({ program: old.program, env: settings, data: join(folder, 'data') });
+  try {
+    const { url, options } = await copy.leader();
+    const token = await operatorToken(options.secret);
+    const query = '{ user(handle: "leaving") { id } messages { totalCount } tallies { nodes { deleted } } }';
+    const ended = { user: null, messages: { totalCount: 1 }, tallies: { nodes: [{ deleted: messagesOfHall }] } };
+    const haveEnded = async () => isDeepStrictEqual(await askForData(url, query, {}, bearing(token)), ended);
+    await waitFor('the deletions to end', haveEnded, 60_000);
+    const command = [old.program, 'export', join(folder, 'export.jsonl.gz'), '--url', url];
+    execFileSync(process.execPath, command, { stdio: 'inherit', env: { ...process.env, INSTAFACE_TOKEN: token } });
+  } finally {
+    await copy.stop();
+  }
+}
+
+/**
+ * The app is written with accounts, and with one more field. The cluster then goes on without both: other clients need no
+ * tokens, and the record keeps the rule of the removed field.
+ */
+async function startWithApp(folder: string): Promise<TestCluster> {
+  const envWith = (line: string) => {
+    const app = testFolder();
+    cpSync(join(folder, 'app'), app, { recursive: true });
+    appendFileSync(join(app, 'instaface.graphql'), line);
+    return { ...env, INSTAFACE_SCHEMA: join(app, 'instaface.graphql') };
+  };
+  const withPrice = envWith('extend type Print { price: Int @access(read: []) }');
+  const withoutAccounts = envWith('extend schema @open(right: "read User.notices", change: "3a6b0d")');
+  const first = await startCluster({ program: old.program, env: { ...withPrice, INSTAFACE_ACCOUNTS: '1' } });
   try {
     const leader = await first.leader();
     const token = await operatorToken(leader.options.secret);
@@ -105,7 +137,7 @@ async function startWithApp(): Promise<TestCluster> {
     await writeGallery(leader.url, token);
     await writeFilesAndEmails(leader.url, token);
     await Promise.all(first.nodes.map((node) => node.stop(10_000)));
-    return await startCluster({ program: old.program, env, data: first.folder });
+    return await startCluster({ program: old.program, env: withoutAccounts, data: first.folder });
   } finally {
     await first.stop();
   }
