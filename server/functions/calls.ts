@@ -100,11 +100,14 @@ export class Calls {
     const { caller, function: name } = call;
     const { log } = this.#options;
     const code = errorCodes.find((known) => known === error.code);
-    const fields = { function: name, requestId: caller.requestId, stack: error.stack ?? error.message };
+    const errorId = randomUUID();
+    const fields = { errorId, function: name, requestId: caller.requestId, stack: error.stack ?? error.message };
     if (code === undefined || code === 'FUNCTION_FAILED') log.error(fields, 'a function of the app has failed');
     else if ('request' in call && doubtfulCodes.has(code)) log.warn(fields, 'an operation of a route was refused');
     if (code !== undefined) return new GraphError(code, error.message, error.details);
-    return new GraphError('FUNCTION_FAILED', `the function ${name} has failed: the log of this node has the error`);
+    return new GraphError('FUNCTION_FAILED', `the function ${name} has failed: the log of this node has the error`, {
+      errorId,
+    });
   }
 
   async #executeFor(id: string, operation: SentByJob): ReturnType<SendOperation> {

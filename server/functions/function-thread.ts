@@ -24,6 +24,7 @@ import type {
   ToFunction,
 } from './messages.ts';
 import type { Outline } from './outline.ts';
+import { isOwnRefusal } from './own-errors.ts';
 import { noteEffect, replaceClockAndRandom, withSteadyValues } from './steady-values.ts';
 
 export interface FunctionThreadStart {
@@ -245,10 +246,10 @@ function thrown(error: unknown): FromFunction {
   }
 }
 
-/** The code for the client. Authors refuse with a plain Error. All other errors are bugs. */
+/** The code for the client. Authors refuse with a plain Error of their own. All other errors are bugs. */
 function codeOf(error: unknown): ErrorCode | null {
   if (error instanceof GraphRefusal) return Reflect.get(GraphRefusal.prototype, 'code', error);
-  return error instanceof Error && Object.getPrototypeOf(error) === Error.prototype ? 'REFUSED' : null;
+  return isOwnRefusal(error, code) ? 'REFUSED' : null;
 }
 
 /** Output would wait for the event loop, so the leader logs it. */

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { on } from 'node:events';
 import { basename, extname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -256,8 +257,9 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   #failed(name: string, stack: string): Error {
-    this.#options.log.error({ function: name, stack }, 'a function of the app has failed');
-    return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`);
+    const errorId = randomUUID();
+    this.#options.log.error({ errorId, function: name, stack }, 'a function of the app has failed');
+    return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`, { errorId });
   }
 
   #late({ beganMs, name, names, triggers, wasStarved }: TimeLimit, { key, now: { progress } }: FunctionContext): Error {

@@ -6,7 +6,8 @@ import { refusalDetails, type RefusalDetails } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { askedCancel, askedLater, type LaterArguments } from './asked-jobs.ts';
 import type { Exports } from './import-code.ts';
-import type { JobChange } from './messages.ts';
+import type { FunctionsCode, JobChange } from './messages.ts';
+import { isOwnRefusal } from './own-errors.ts';
 
 /** Longer than the URL of any file. */
 const urlCharactersMax = 1_000;
@@ -182,9 +183,9 @@ function isSyntaxTree(document: unknown): document is Parameters<typeof print>[0
   return typeof document === 'object' && document !== null && 'kind' in document && document.kind === 'Document';
 }
 
-/** What the caller learns of a thrown error. Authors refuse with a plain Error. Those of Node, such as ECONNREFUSED, are plain too, but have a code. */
-export function refusalIn(error: Error & RefusalDetails): Pick<JobError, 'code' | 'details'> {
-  const isPlain = Object.getPrototypeOf(error) === Error.prototype && !('code' in error);
+/** What the caller learns of a thrown error. Authors refuse with a plain Error. One with a `code` is meant for a program, and is none. */
+export function refusalIn(error: Error & RefusalDetails, app: FunctionsCode): Pick<JobError, 'code' | 'details'> {
+  const isPlain = isOwnRefusal(error, app) && !('code' in error);
   const code = error instanceof OperationFailed ? !error.isBug && error.code : isPlain && 'REFUSED';
   return typeof code === 'string' ? { code, details: refusalDetails(error) } : {};
 }

@@ -83,8 +83,8 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
   const [failed, ended] = [Promise.withResolvers<void>(), new AbortController()];
   const state = { error: null as JobError | null, isLoaded: false, isRunning: true, hasEnded: false };
   let result: JobEnd['result'];
-  const fail = (error: unknown, isThrown = false): boolean => {
-    if (!state.hasEnded) state.error ??= described(error, isThrown);
+  const fail = (error: unknown, thrownBy?: FunctionsCode): boolean => {
+    if (!state.hasEnded) state.error ??= described(error, thrownBy);
     failed.resolve();
     return !state.hasEnded;
   };
@@ -111,7 +111,7 @@ async function run(job: JobCall, msMax: number): Promise<JobEnd> {
     result = await runs.run({ name, fail }, () => resultOf(job, apply, { send, calls, signal: ended.signal }));
   };
   const returned = call()
-    .catch((error: unknown) => fail(error, state.isLoaded))
+    .catch(async (error: unknown) => fail(error, state.isLoaded ? await sentCode.promise : undefined))
     .finally(() => (state.isRunning = false));
   // A job includes the operations that it did not await.
   await Promise.race([returned.then(() => Promise.allSettled(sent)), failed.promise]);
@@ -139,12 +139,12 @@ async function resultOf(
   return sentResponse(await apply(requestOf(request, signal), client));
 }
 
-/** A job can throw anything, also a value that throws when it is read. */
-function described(error: unknown, mayRefuse = false): JobError {
+/** A job can throw anything, also a value that throws when it is read. `thrownBy`: the app, if its function has thrown it.  */
+function described(error: unknown, thrownBy?: FunctionsCode): JobError {
   const cut = (text: unknown): string => (typeof text === 'string' ? text : inspect(text)).slice(0, lineCharactersMax);
   try {
     if (!(error instanceof Error)) return { message: cut(error) };
-    return { message: cut(error.message), stack: cut(error.stack), ...(mayRefuse && refusalIn(error)) };
+    return { message: cut(error.message), stack: cut(error.stack), ...(thrownBy && refusalIn(error, thrownBy)) };
   } catch {
     return { message: 'it has thrown a value that cannot be read' };
   }
