@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { growingPauseMs } from '#consensus/collections/retry.ts';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
+import { ignoreFile, ignoreFolder } from '#server/config/ignore-files.ts';
 import { GraphError } from '#server/client/client.ts';
 import { hasToken } from '#server/client/command-token.ts';
 import { readArchiveHours } from '#server/config/archive-settings.ts';
@@ -27,14 +28,17 @@ const pauses = { firstMs: 5_000, maxMs: hourMs };
 
 export async function backUpOnce(flags: BackupFlags): Promise<void> {
   if (!hasToken()) useTokenFile();
-  const output = (await isStandardOutput(flags.file)) ? process.stderr : process.stdout;
-  await report(await backupCommand(flags), flags, output);
+  const isPiped = await isStandardOutput(flags.file);
+  const summary = await backupCommand(flags);
+  if (!isPiped) ignoreFile(summary.file);
+  await report(summary, flags, isPiped ? process.stderr : process.stdout);
 }
 
 /** Runs until a signal ends the process. `flags.file` is the folder. */
 export async function backUpDaily(flags: BackupFlags): Promise<never> {
   // The folder is never created: it may be on a volume that is not mounted.
   if (!isFolder(flags.file)) throw new UsageError(`--daily needs an existing folder, and ${flags.file} is none.`);
+  ignoreFolder(flags.file, ['*.db*']);
   const keptMs = readSettings({ flags: {}, env: process.env }, readArchiveHours) * hourMs;
   const isTokenGiven = hasToken();
   process.stderr.write(`Backing up every day, while a node is ready at ${flags.urls.join(', ')}.\n`);

@@ -30,11 +30,13 @@ describeOn('Unix', 'the secrets of an app and their permissions', () => {
 
 test('an existing app keeps its files and scripts, gets no sample, and is told what its image needs', () => {
   const manifest = { scripts: { start: 'vite' }, dependencies: { instaface: 'file:../instaface-0.3.0.tgz' } };
-  const files = { 'instaface.graphql': 'type Tool @entity', Dockerfile: 'FROM mine', '.dockerignore': '.git' };
-  const { folder, read } = folderWith({ ...files, 'package.json': JSON.stringify(manifest) });
-  expect(initCommand(folder)).toMatch(
-    /needs the packed file[^]*`secrets` to \.dockerignore[^]*archives out.*\.dockerignore/,
-  );
+  const files = { 'instaface.graphql': 'type Tool @entity', Dockerfile: 'FROM mine' };
+  const ignored = { '.gitignore': 'node_modules', '.dockerignore': 'secrets/\n!secrets/apple.p8\n' };
+  const { folder, read } = folderWith({ ...files, ...ignored, 'package.json': JSON.stringify(manifest) });
+  expect(initCommand(folder)).toMatch(/added .* to \.dockerignore\nadded .* to \.gitignore[^]*needs the packed file/);
+  expect(read('.gitignore')).toMatch(/^node_modules\n\.env\n\.instaface\/\n[^]*\nsecrets\/\n\*\.db\n/);
+  // A second line `secrets` would undo the exception.
+  expect(read('.dockerignore')).toMatch(/^secrets\/\n!secrets\/apple.p8\n(?![^]*secrets)[^]*\.instaface\n/);
   for (const [name, text] of Object.entries(files)) expect(read(name)).toBe(text);
   expect(JSON.parse(read('package.json'))).toEqual({ ...manifest, scripts: { start: 'vite', test: 'instaface test' } });
   expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);

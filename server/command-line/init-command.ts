@@ -1,7 +1,8 @@
-/** `init`: writes the files of `docs/starter-app`, their types and new secrets into the folder of an app. It replaces no file. */
+/** `init`: writes the files of `docs/starter-app`, their types and new secrets into the folder of an app. It replaces no file, and only appends to those that ignore others. */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+import { appendPatterns } from '#server/config/ignore-files.ts';
 import { functionFiles, functionTypesFile, queryTypesFile, usualPathIn } from '#server/config/own-schema.ts';
 import { schemaTextsAt, switchesStatedIn } from '#server/config/stated-switches.ts';
 import { isProgram, programFolder } from '#server/config/program-folder.ts';
@@ -15,6 +16,7 @@ import { secretFiles } from './start/development-secrets.ts';
 const starterFolder = join(programFolder, 'docs', 'starter-app');
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts', 'tsconfig.json'];
 const deployScript = 'small-server/deploy.sh';
+const ignoreFiles = ['.dockerignore', '.gitignore'];
 const deploymentFiles = [
   'Dockerfile',
   'docker-compose.yml',
@@ -25,8 +27,7 @@ const deploymentFiles = [
   'small-server/instaface-backup.service',
   'small-server/instaface.service',
   'small-server/node.env',
-  '.dockerignore',
-  '.gitignore',
+  ...ignoreFiles,
 ];
 /** The script `test` that `npm init` writes. */
 const noTest = 'echo "Error: no test specified" && exit 1';
@@ -48,6 +49,7 @@ export function initCommand(folder: string): string {
   mkdirSync(join(folder, 'small-server'), { recursive: true });
   return [
     ...[...templates, ...Object.entries(made)].map(([name, text]) => writeNew(folder, name, text)),
+    ...ignoreFiles.flatMap((name) => extendIgnoreFile(folder, name)),
     ...extendManifest(folder, manifest, hasApp),
     '',
     ...(hasApp ? adviceOnSwitches(folder) : []),
@@ -139,6 +141,11 @@ function writeNew(folder: string, name: string, text: string): string {
   return `wrote  ${name}`;
 }
 
+function extendIgnoreFile(folder: string, name: string): readonly string[] {
+  const added = appendPatterns(join(folder, name), template(name).match(/^[^#\s].*/gm) ?? []);
+  return added.length === 0 ? [] : [`added  ${added.join(' ')} to ${name}`];
+}
+
 /** Adds the scripts and packages that are missing. An existing app gets nothing for TypeScript, which it may not use. */
 function extendManifest(folder: string, manifest: Members, hasApp: boolean): readonly string[] {
   // Without the flag, a cluster that is already here keeps its size.
@@ -171,16 +178,6 @@ function warningsOf(folder: string, { dependencies }: Members): readonly string[
     warnings.push(
       'the image needs the packed file of Instaface: copy it here, and run `npm install ./instaface-*.tgz`',
     );
-  if (!/^(\*\*)?\/?secrets\/?\s*$/m.test(readFileSync(join(folder, '.dockerignore'), 'utf8')))
-    warnings.push('add the line `secrets` to .dockerignore, or the image will contain them');
-  for (const name of ['.gitignore', '.dockerignore']) {
-    const present = readFileSync(join(folder, name), 'utf8').split(/\s+/);
-    const missing = template(name)
-      .split('\n')
-      .filter((line) => line.startsWith('*') && !present.includes(line));
-    if (missing.length > 0)
-      warnings.push(`to keep backups and archives out, add these lines to ${name}: \`${missing.join('`, `')}\``);
-  }
   if (process.platform !== 'win32' && (lstatSync(join(folder, 'secrets')).mode & 0o077) !== 0)
     warnings.push('other users of this machine can read the secrets: run `chmod 700 secrets`');
   return warnings.map((text) => `Attention: ${text}.`);

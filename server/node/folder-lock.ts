@@ -22,6 +22,7 @@ import { hostname } from 'node:os';
 import { join, resolve, dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
+import { ignoreFolder } from '#server/config/ignore-files.ts';
 
 export const lockFile = 'folder.lock';
 /** Names the process that holds the lock, for the error message of a process that is refused. */
@@ -151,7 +152,10 @@ function tryLock(folder: string): string | null {
  * read-only file without any lock.
  */
 function makeFile(folder: string, path: string): string {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const firstMade = mkdirSync(folder, { recursive: true, mode: 0o700 });
+  // By default, the database and the files lie beside the folder of a node.
+  if (firstMade !== undefined && resolve(firstMade) !== folder) ignoreFolder(dirname(folder));
+  ignoreFolder(folder, ['/secret', '/cluster.json', '/log', '/uploads']);
   const descriptor = openSync(path, 'a', 0o644);
   try {
     const { dev, ino } = fstatSync(descriptor, { bigint: true });

@@ -4,6 +4,7 @@ import { openIdentity, type Identity } from '#consensus/driver/identity.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import { MemoryLog, type LogStorage, type RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NodeDisk, type Disk } from '#consensus/storage/disk.ts';
+import { ignoreFile, ignoreFolder } from '#server/config/ignore-files.ts';
 import type { Config } from '#server/config/config.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { NodeDisks } from './disks/node-disks.ts';
@@ -28,7 +29,7 @@ interface StorageOptions {
 
 /** Opens the data folder, or creates an empty log in memory. Throws IdentityError or LogDamaged. */
 export function openNodeStorage(
-  config: Pick<Config, 'nodeId' | 'members' | 'dataFolder'>,
+  config: Pick<Config, 'nodeId' | 'members' | 'dataFolder' | 'databaseUrl' | 'archive'>,
   { alone, ended, metrics, wrapDisk }: StorageOptions,
   disks: Pick<NodeDisks, 'onLogFull' | 'onLogWritten'>,
 ): NodeStorage {
@@ -38,6 +39,9 @@ export function openNodeStorage(
     const storage = new MemoryLog();
     return { identity: { nodeId, state: { kind: 'empty' }, members }, recovered: storage.recovered, storage };
   }
+  if (config.databaseUrl.startsWith('sqlite:'))
+    ignoreFile(decodeURIComponent(config.databaseUrl.slice('sqlite:'.length)));
+  if (config.archive !== undefined) ignoreFolder(config.archive.folder, ['*.commits']);
   const logFolder = join(config.dataFolder, 'log');
   const identity = openIdentity({ folder: config.dataFolder, nodeId, members, clusterId: null, logFolder });
   const nodeDisk = new NodeDisk(logFolder);

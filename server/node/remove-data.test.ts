@@ -20,8 +20,8 @@ test('everything goes but the locks, which hold on', async () => {
   expect(isUnused(data)).toBe(false);
   const locks = [await lockFolder(data, 'up'), await lockFolder(node, 'up')];
   removeData(data, [node]);
-  expect(readdirSync(data).toSorted()).toEqual(['folder.holder.json', 'folder.lock', 'n1']);
-  expect(readdirSync(node).toSorted()).toEqual(['folder.holder.json', 'folder.lock']);
+  expect(readdirSync(data).toSorted()).toEqual(['.gitignore', 'folder.holder.json', 'folder.lock', 'n1']);
+  expect(readdirSync(node).toSorted()).toEqual(['.gitignore', 'folder.holder.json', 'folder.lock']);
   expect(hasUnfinishedRemoval(data)).toBe(false);
   await expect(lockFolder(node, 'node')).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });
   for (const lock of locks) lock.release();

@@ -3,8 +3,8 @@ import { join, basename } from 'node:path';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
 import { lockFile, holderFile, markFile } from './folder-lock.ts';
 
-/** The files of the locks stay: the process that removes the rest holds these locks, and a lock needs its file. */
-const locks: ReadonlySet<string> = new Set([lockFile, holderFile]);
+/** The files of the locks stay: the process that removes the rest holds these locks, and a lock needs its file. So does the `.gitignore`, which comes with them. */
+const locks: ReadonlySet<string> = new Set([lockFile, holderFile, '.gitignore']);
 
 /** Whether the folder is missing or contains only the files of locks. */
 export function isUnused(dataFolder: string): boolean {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { access, constants, open, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncFolder } from '#consensus/storage/disk.ts';
+import { ignoreFolder } from '#server/config/ignore-files.ts';
 import { streamOf, type ByteRange, type Content, type ObjectStore, type StoredObject } from './object-store.ts';
 import { withScratchFile } from './scratch-folder.ts';
 import { serialPool } from '../pools.ts';
@@ -14,6 +15,7 @@ export class FolderStore implements ObjectStore {
   readonly #folder: string;
   /** Node has few threads for files, and the log needs one of them. */
   readonly #syncs = serialPool();
+  #isIgnored = false;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -21,6 +23,9 @@ export class FolderStore implements ObjectStore {
 
   put(name: string, content: Content): Promise<void> {
     const write = async (path: string): Promise<void> => {
+      // The first file creates the folder.
+      if (!this.#isIgnored) ignoreFolder(this.#folder);
+      this.#isIgnored = true;
       const file = await open(path, 'w', 0o600);
       const sync = () => this.#syncs.run(name, () => file.sync());
       try {
