@@ -1,5 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { healthAt } from '#server/client/node-health.ts';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
@@ -7,6 +9,7 @@ import type { FolderLock } from '#server/node/folder-lock.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process/stop-signals.ts';
 import { ownProgram, workingFolderOf } from '#server/config/program-folder.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
+import { writeWhole } from './cluster-plan.ts';
 import { loadDevelopmentSecrets } from './development-secrets.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
@@ -17,9 +20,11 @@ const readyBoundMs = 60_000;
 const demoTimeoutMs = 30_000;
 
 export interface UpCommand extends PrepareOptions {
-  readonly bot: boolean;
+  /** Undefined: only if the data began as the demo graph, and still is a demo. */
+  readonly bot?: boolean;
   readonly botRate: number;
-  readonly demo: boolean;
+  /** Undefined: only without a schema and a database of the user. A graph that has people never gets it. */
+  readonly demo?: boolean;
   readonly restart: boolean;
   /** Whether the nodes follow the types and functions of the app. Undefined: as `isWatchUsual` says. */
   readonly watch?: boolean;
@@ -79,12 +84,13 @@ export async function up(command: UpCommand): Promise<void> {
     for (const line of new Set(supervisor.nodes.flatMap((node) => node.rightsLoggedSince(performance.timeOrigin))))
       say(`Warning: ${line}`);
     if (command.watch ?? isWatchUsual(command)) follower.start();
-    // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
-    const isStopped = stopped.done.then(() => false);
-    if (command.demo && hasUsers && !isHeld && (await Promise.race([seed(urls, token), isStopped])))
-      say('The demo graph was created.');
-    if (command.bot && hasUsers && !isHeld && !stopped.asked())
-      helpers.push(startBot(urls, command.botRate, token, say));
+    if (hasUsers && !isHeld) {
+      const mayBeDemo = path === null && command.databaseUrl === null;
+      // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
+      const isDemo = await Promise.race([prepareDemo(command, { mayBeDemo, urls, token }, say), stopped.done]);
+      if ((command.bot ?? isDemo === true) && !stopped.asked())
+        helpers.push(startBot(urls, command.botRate, token, say));
+    }
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();
@@ -115,6 +121,25 @@ function shareOfEach(nodes: number): Readonly<Record<string, string>> {
     INSTAFACE_CORES: process.env['INSTAFACE_CORES'] ?? String(cores),
     INSTAFACE_MEMORY_BYTES: process.env['INSTAFACE_MEMORY_BYTES'] ?? String(memoryBytes),
   };
+}
+
+/** Writes the demo graph if that is wanted. Resolves to whether the folder is a demo's: its file `demo` names the cluster that began so. */
+async function prepareDemo(
+  { dataFolder, demo }: UpCommand,
+  {
+    mayBeDemo,
+    token,
+    urls,
+  }: { readonly mayBeDemo: boolean; readonly urls: readonly string[]; readonly token: string | null },
+  say: Say,
+): Promise<boolean> {
+  const file = join(dataFolder, 'demo');
+  const cluster = (await healthAt(urls[0] ?? '', demoTimeoutMs))?.['cluster'];
+  if ((demo ?? mayBeDemo) && (await seed(urls, token))) {
+    if (mayBeDemo) writeWhole(file, String(cluster));
+    say('The demo graph was created.');
+  }
+  return mayBeDemo && existsSync(file) && readFileSync(file, 'utf8') === cluster;
 }
 
 async function seed(urls: readonly string[], token: string | null): Promise<boolean> {
