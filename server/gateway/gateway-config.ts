@@ -40,6 +40,8 @@ type Limits =
 export interface GatewayConfig extends Pick<Config, Settings> {
   /** It has the files of former pages. Modules measure the free space of its disk. */
   readonly dataFolder?: string;
+  /** In a trusted network, clients may name the node as the other nodes do. */
+  readonly peerAddress?: Config['peerAddress'];
   /** Modules sign tokens with it. */
   readonly clusterSecret?: string;
   readonly schema: Pick<Config['schema'], 'functions'>;

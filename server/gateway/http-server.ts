@@ -29,7 +29,6 @@ import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from
 import {
   refuse,
   refuseEncoding,
-  refuseHost,
   refuseMethod,
   refuseOrigin,
   reply,
@@ -116,10 +115,10 @@ export class Gateway {
     this.#options = options;
     const { log, config, service } = options;
     this.#addresses = new ClientAddresses(config.trustedProxies);
-    this.#origins = new AllowedOrigins(options);
     const { position, clients: counts } = options.thread ?? { position: 0, clients: newClientCounts() };
     const services = openModules(options, (origin) => this.#origins.isNamed(origin));
     this.access = new Access(config, log, sessionsOf(services));
+    this.#origins = new AllowedOrigins(options, { hasAccounts: this.access.sessions !== null });
     this.#rate = new RateLimit({ ...config.limits, counts });
     this.engine = new OperationEngine(options, services);
     this.#requestIds = new RequestIds(service.nodeId, { first: position, step: counts.connections.length });
@@ -254,8 +253,9 @@ export class Gateway {
     if (isPipelined && !holdPipelined(exchange, this.engine.budget.open(clientAt(this.#addresses.of(request)))))
       return null;
     if (this.#isClosing || this.#isLeaving) response.setHeader('connection', 'close');
-    if (!this.#origins.isKnownHost(request.headers.host)) {
-      refuseHost(exchange);
+    const refusal = this.#origins.refusalOf(request);
+    if (refusal !== null) {
+      refuse(exchange, { status: 403, code: 'FORBIDDEN', message: refusal });
       return null;
     }
     const root = request.url?.startsWith('/graphql/') ? '../' : './';
@@ -402,7 +402,7 @@ export class Gateway {
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
     this.#connections.remove(socket);
-    const isOurs = this.#origins.isKnownHost(request.headers.host) && this.#origins.isAllowed(request.headers);
+    const isOurs = this.#origins.refusalOf(request) === null && this.#origins.isAllowed(request.headers);
     if (this.#isClosing) return endSocket(socket, '503 Service Unavailable');
     if (!isOurs) return endSocket(socket, '403 Forbidden');
     if (pathOf(request) !== '/graphql') return endSocket(socket, '404 Not Found');

@@ -49,7 +49,10 @@ describeWithService('files', findChromium(), (chromium: ChromiumService) => {
     let client: Client;
     beforeAll(async () => {
       writeFileSync(join(folder, 'lessons.graphql'), types);
-      served = await serveClient(chromium, { nodes: 1, env: { INSTAFACE_SCHEMA: join(folder, 'lessons.graphql') } });
+      served = await serveClient(chromium, {
+        nodes: 1,
+        env: { INSTAFACE_TRUSTED_NETWORK: '1', INSTAFACE_SCHEMA: join(folder, 'lessons.graphql') },
+      });
       proxy = await startProxy(nginx, { nodes: served.cluster.urls, tls: false });
       client = connect([proxy.url]);
     }, startBoundMs);

@@ -14,7 +14,7 @@ describeWithService(
   (chromium: ChromiumService) => {
     let served: ServedClient;
     beforeAll(async () => {
-      served = await serveClient(chromium);
+      served = await serveClient(chromium, { env: { INSTAFACE_TRUSTED_NETWORK: '1' } });
     }, startBoundMs);
     afterAll(() => served.close());
 

@@ -19,7 +19,7 @@ describeWithService('the client below a path', isMissing(nginx) ? nginx : found,
   let proxy: Proxy;
   let graph: SmallGraph;
   beforeAll(async () => {
-    served = await serveClient(chromium, { nodes: 1 });
+    served = await serveClient(chromium, { nodes: 1, env: { INSTAFACE_TRUSTED_NETWORK: '1' } });
     const nodeUrl = String(served.cluster.urls[0]);
     graph = await writeSmallGraph(nodeUrl);
     const started = await startProxy(nginx as NginxProgram, { nodes: [nodeUrl], tls: false });

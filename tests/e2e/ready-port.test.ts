@@ -95,7 +95,7 @@ describeWithService('the ready port behind nginx', findNginx(), (nginx: NginxPro
 
 async function startNode() {
   const [readyPort] = await freePorts(1);
-  const gateway = await serveGateway({ readyPort });
+  const gateway = await serveGateway({ readyPort, trustedNetwork: true });
   onTestFinished(gateway.close);
   return { ...gateway, readyUrl: `http://127.0.0.1:${readyPort}` };
 }

@@ -135,7 +135,7 @@ test('a download may show no progress for many minutes, but not for ever', async
 });
 
 test('a client with too many open downloads is refused alone, until it closes them', async () => {
-  const { ada, graph } = await site({ INSTAFACE_TRUSTED_PROXIES: '127.0.0.1' });
+  const { ada, graph } = await site({ INSTAFACE_TRUSTED_NETWORK: '1', INSTAFACE_TRUSTED_PROXIES: '127.0.0.1' });
   const file = await ada.sendFile(Buffer.alloc(25e6));
   const statusFor = async (headers = {}) => (await fetch(`${graph.url}/${file}`, { method: 'HEAD', headers })).status;
   const socket = dial(Number(new URL(graph.url).port), '127.0.0.1');

@@ -7,7 +7,10 @@ import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 
 async function nodeWith(env: Readonly<Record<string, string>>) {
-  const cluster = await startSteadyCluster({ nodes: 1, env: { INSTAFACE_TRUSTED_PROXIES: '127.0.0.1', ...env } });
+  const cluster = await startSteadyCluster({
+    nodes: 1,
+    env: { INSTAFACE_TRUSTED_NETWORK: '1', INSTAFACE_TRUSTED_PROXIES: '127.0.0.1', ...env },
+  });
   onTestFinished(() => cluster.stop());
   return cluster.leader();
 }

@@ -1,4 +1,6 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { isIP } from 'node:net';
+import { isLoopback } from '#server/config/address.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
@@ -6,33 +8,54 @@ import { memoized } from './accepted-types.ts';
 import { originReporter } from './refused-origins.ts';
 
 const loopbackNames: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]']);
+/** The headers that proxies and tunnels add. */
+const ofProxy = /^(forwarded|via|x-forwarded(-.+)?|x-original-.+|x-envoy-.+|cdn-loop|.+-(real|client|connecting)-ip)$/;
+
+const unknownHost =
+  'unknown Host: without tokens, a node accepts only localhost and the hosts of its --public-url, --public-urls and INSTAFACE_SITE_URL';
+const throughProxy =
+  'this request has come through a proxy, and without accounts or tokens it would act as an operator: add @accounts to the schema, give ' +
+  '--token-file, or state --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) if everybody who reaches the proxy may read and change everything';
 
 /** Decides which web pages may query this node: those of this node, of the other members, and of origins that the operator allows. */
 export class AllowedOrigins {
   readonly #config: GatewayConfig;
   readonly #service: NodeService;
   readonly #report: (origin: string) => void;
+  readonly #hasAccounts: boolean;
 
-  constructor(options: Pick<GatewayOptions, 'config' | 'log' | 'say' | 'service'>) {
+  constructor(
+    options: Pick<GatewayOptions, 'config' | 'log' | 'say' | 'service'>,
+    { hasAccounts }: { readonly hasAccounts: boolean },
+  ) {
+    this.#hasAccounts = hasAccounts;
     this.#config = options.config;
     this.#service = options.service;
     this.#report = originReporter(options);
   }
 
-  /**
-   * Whether the Host header names this node. In an attack by DNS rebinding, a foreign host name suddenly resolves to this machine. The
-   * browser then still sends the foreign name, and the request is rejected.
-   *
-   * Browsers always send the header. Health checks over HTTP/1.0, such as those of HAProxy, have none.
-   */
-  isKnownHost(host: string | undefined): boolean {
-    if (host === undefined) return true;
-    const name = nameOf(host);
-    if (name === null) return false;
-    if (this.#config.trustedNetwork || loopbackNames.has(name)) return true;
+  /** Why the node does not serve a request that has reached it in this way. Null: it does. */
+  refusalOf(request: IncomingMessage): string | null {
+    const { jsonWebTokens, tokenRoles, trustedNetwork } = this.#config;
+    // Browsers always send the header. Health checks over HTTP/1.0, such as those of HAProxy, have none.
+    const name = nameOf(request.headers.host ?? 'localhost');
+    if (name === null) return unknownHost;
     // If tokens are required, any host name is allowed, since a foreign page does not know a token.
-    if (this.#config.tokenRoles !== null || this.#config.jsonWebTokens !== null) return true;
-    return this.#urls().some((url) => url.hostname === name);
+    if (tokenRoles !== null || jsonWebTokens !== null) return null;
+    if (!this.#isKnownHost(name)) return unknownHost;
+    if (trustedNetwork || this.#hasAccounts || request.url?.startsWith('/health/')) return null;
+    return isOfLoopback(name) && !isForwarded(request) ? null : throughProxy;
+  }
+
+  /**
+   * Whether the name in the Host header is one of this node. In an attack by DNS rebinding, a foreign host name suddenly resolves to this
+   * machine. The browser then still sends the foreign name. It cannot do that with an IP address.
+   */
+  #isKnownHost(name: string): boolean {
+    const { allowedOrigins, peerAddress, trustedNetwork } = this.#config;
+    if (isOfLoopback(name) || this.#urls().some((url) => url.hostname === name)) return true;
+    const others = [peerAddress?.host.toLowerCase(), ...allowedOrigins.map((origin) => URL.parse(origin)?.hostname)];
+    return trustedNetwork && (name.startsWith('[') || isIP(name) !== 0 || others.includes(name));
   }
 
   /**
@@ -82,6 +105,15 @@ export class AllowedOrigins {
     const texts = new Set([publicUrl, siteUrl, ...publicUrls.values(), ...members]);
     return [...texts].flatMap((text) => (URL.canParse(text) ? [new URL(text)] : []));
   }
+}
+
+function isOfLoopback(name: string): boolean {
+  return loopbackNames.has(name) || isLoopback(name);
+}
+
+/** A bare `proxy_pass` of nginx adds no header, but asks over HTTP/1.0, as no client of today does. */
+function isForwarded({ headers, httpVersion }: IncomingMessage): boolean {
+  return httpVersion === '1.0' || Object.keys(headers).some((name) => ofProxy.test(name));
 }
 
 /** A page opened at localhost also reaches the other nodes of this machine as localhost. A content security policy cannot name `[::1]`. */

@@ -40,7 +40,7 @@ test('without proxies nobody is believed', () => {
 
 test('clients behind a proxy have a rate each', async () => {
   const limits = { ...gatewayConfig.limits, operationsPerSecondMax: 0.001 };
-  const gateway = await serveGateway({ trustedProxies: ['127.0.0.1'], limits });
+  const gateway = await serveGateway({ trustedNetwork: true, trustedProxies: ['127.0.0.1'], limits });
   try {
     const statusFor = async (forwarded: string): Promise<number> =>
       (await gateway.post('{ __typename }', {}, { 'x-forwarded-for': forwarded })).status;

@@ -94,11 +94,6 @@ export interface Exchange {
   readonly onRefused?: (code: string) => void;
 }
 
-export function refuseHost(exchange: Exchange): void {
-  const message = 'unknown Host: without tokens, only localhost and the public hosts of the members are accepted';
-  refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
-}
-
 export function refuseStranger(exchange: Exchange, reason: TokenProblem | GraphError): void {
   // The token may be valid, so the client must not drop it.
   if (typeof reason !== 'string') return refuse(exchange, { status: 503, code: reason.code, message: reason.message });

@@ -19,7 +19,7 @@ interface Posted {
 async function served() {
   const many = { subscriptionsPerConnectionMax: 999, subscriptionsPerClientMax: 999, connectionsPerClientMax: 999 };
   const limits = { ...gatewayConfig.limits, ...many, inFlightBytesMax: 16 * mb, requestBodyBytesMax: mb };
-  const gateway = await serveGateway({ limits, trustedProxies: ['127.0.0.1'] });
+  const gateway = await serveGateway({ limits, trustedNetwork: true, trustedProxies: ['127.0.0.1'] });
   const closers: (() => unknown)[] = [];
   onTestFinished(async () => {
     for (const close of closers) close();
