@@ -16,8 +16,11 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ['no-new-privileges:true']
   secrets: [cluster-secret, database-password, redis-password]
-  environment: &node-environment
-    DATABASE_URL: mysql://instaface@${DATABASE_HOST:-mysql1}:3306/instaface
+  environment:
+    &node-environment # No link is encrypted, since the network of these containers does not leave the machine.
+    INSTAFACE_PEER_TLS: 'off'
+    REDIS_TLS: 'off'
+    DATABASE_URL: mysql://instaface@${DATABASE_HOST:-mysql1}:3306/instaface?tls=off
     DATABASE_PASSWORD_FILE: /run/secrets/database-password
     REDIS_URL: redis://redis:6379
     REDIS_PASSWORD_FILE: /run/secrets/redis-password
@@ -27,7 +30,8 @@ x-node: &node
     # Five nodes, and one share for the databases.
     INSTAFACE_NODES_PER_MACHINE: '6'
     INSTAFACE_HOST: 0.0.0.0
-    # Nothing but the compose network and, through 127.0.0.1, this machine reaches the port.
+    # Nothing but the compose network and, through 127.0.0.1, this machine reaches the port. A node accepts IP addresses, localhost and the
+    # host of its INSTAFACE_PEER_ADDRESS as its name, so a foreign page cannot reach it by DNS rebinding.
     INSTAFACE_TRUSTED_NETWORK: '1'
     INSTAFACE_PORT: '4000'
     INSTAFACE_PEER_HOST: 0.0.0.0

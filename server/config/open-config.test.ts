@@ -7,7 +7,7 @@ const lookUp = async (host: string) =>
   hosts[host] ?? (/^[\d.:]+$/.test(host) ? [host] : Promise.reject(new Error('?')));
 
 function open(flags: Readonly<Record<string, string>>) {
-  const env = { INSTAFACE_CLUSTER_SECRET: 'a secret of many characters' };
+  const env = { INSTAFACE_CLUSTER_SECRET: 'a secret of many characters', INSTAFACE_PEER_TLS: 'off' };
   const log = { info: vi.fn(), warn: vi.fn() };
   const opened = openConfig({ flags: { id: 'n1', data: '/data/n1', ...flags }, env, log, lookUp });
   return { opened, log };
@@ -37,7 +37,7 @@ const ownAddress = Object.values(networkInterfaces()).flat()[0]?.address ?? '127
 test.each([
   ['alone', {}],
   ['whose nodes are on this machine', { peers: `n2=127.0.0.1:4101,n3=here:4102,n4=${ownAddress}:4103` }],
-  ['with a server for its database', { peers: 'n2=there:4100', database: 'mysql://a:b@db/graph' }],
+  ['with a server for its database', { peers: 'n2=there:4100', database: 'mysql://a:b@db/graph?tls=on' }],
 ])('a node %s starts as before', async (_what, flags) => {
   const { opened, log } = open(flags);
   await expect(opened).resolves.toMatchObject({ directory: null });

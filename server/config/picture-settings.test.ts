@@ -2,10 +2,11 @@ import { expect, test } from 'vitest';
 import { describeConfig, readConfig } from './read-config.ts';
 
 const keys = { AWS_ACCESS_KEY_ID: 'name', AWS_SECRET_ACCESS_KEY: 'hidden' };
-const mysql = { DATABASE_URL: 'mysql://app@db.example/graph' };
+const mysql = { DATABASE_URL: 'mysql://app@db.example/graph?tls=on' };
 const machines = {
   ...mysql,
   INSTAFACE_PEERS: 'n2=two.example:4100',
+  INSTAFACE_PEER_TLS: 'off',
   INSTAFACE_CLUSTER_SECRET: 'a secret of the cluster',
 };
 const described = (env: Record<string, string>) =>

@@ -124,7 +124,7 @@ describe('a configuration', () => {
     ]);
     const config = readConfig({
       flags: { id: 'n1', peers: 'n1=a:4100,n2=gone:4100', publicUrl: 'http://a:4000' },
-      env: { INSTAFACE_CLUSTER_SECRET: secret },
+      env: { INSTAFACE_CLUSTER_SECRET: secret, INSTAFACE_PEER_TLS: 'off' },
       shared: { members: ['n3', 'n1', 'n2'], addresses, settings: new Map() },
     });
     expect(config.members).toEqual(['n1', 'n2', 'n3']);
@@ -140,7 +140,7 @@ describe('a configuration', () => {
     const folder = testFolder();
     writeFileSync(join(folder, 'secret'), `${secret}\n`);
     const config = read(
-      { database: 'mysql://root:hush@db:3306/graph', redis: 'redis://:hush@redis:6379' },
+      { database: 'mysql://root:hush@db:3306/graph?tls=on', redis: 'rediss://:hush@redis:6379' },
       { INSTAFACE_CLUSTER_SECRET_FILE: join(folder, 'secret') },
     );
     expect(config.clusterSecret).toBe(secret);
@@ -168,7 +168,7 @@ describe('a configuration', () => {
     expect(databaseUrl).toBe('mysql://me:a,b@db1:3307,db2,[::1]:3308/graph?tls=unverified');
     expect(withoutPassword(databaseUrl)).toBe('mysql://db1:3307,db2,[::1]:3308/graph');
     for (const hosts of ['db1,', 'db1, db2', 'db1,db2:port'])
-      expect(() => read({ database: `mysql://me@${hosts}/graph` }, {})).toThrow('not a valid URL');
+      expect(() => read({ database: `mysql://me@${hosts}/graph?tls=on` }, {})).toThrow('not a valid URL');
     expect(() => read({ database: 'mysql://me@db1,10.0.0.2/graph?tls=on' }, {})).toThrow('no address');
   });
 
@@ -178,14 +178,17 @@ describe('a configuration', () => {
     writeFileSync(join(folder, 'password'), `${password}\n`);
     const file = join(folder, 'password');
     const { databaseUrl, redisUrl } = read(
-      { database: 'mysql://graph@db:3306/graph', redis: 'redis://redis:6379' },
+      { database: 'mysql://graph@db:3306/graph?tls=on', redis: 'rediss://redis:6379' },
       { DATABASE_PASSWORD_FILE: file, REDIS_PASSWORD_FILE: file },
     );
     expect(decodeURIComponent(new URL(databaseUrl).password)).toBe(password);
     expect(decodeURIComponent(new URL(redisUrl ?? '').password)).toBe(password);
     expect(new URL(databaseUrl).host).toBe('db:3306');
-    const several = read({ database: 'mysql://graph@db1:3306,db2:3306/graph' }, { DATABASE_PASSWORD_FILE: file });
-    expect(several.databaseUrl).toBe(`mysql://graph:${encodeURIComponent(password)}@db1:3306,db2:3306/graph`);
+    const several = read(
+      { database: 'mysql://graph@db1:3306,db2:3306/graph?tls=on' },
+      { DATABASE_PASSWORD_FILE: file },
+    );
+    expect(several.databaseUrl).toBe(`mysql://graph:${encodeURIComponent(password)}@db1:3306,db2:3306/graph?tls=on`);
     const { databaseUrl: local } = read({ database: 'sqlite:/graph.db' }, { DATABASE_PASSWORD_FILE: file });
     expect(local).toBe('sqlite:/graph.db');
   });
@@ -270,7 +273,7 @@ describe('a configuration that cannot be used', () => {
   });
 
   it('keeps the parameters that Redis clients take', () => {
-    const redis = 'redis://a/2?family=6&password=p@ss';
+    const redis = 'rediss://a/2?family=6&password=p@ss';
     expect(read({ redis }).redisUrl).toBe(redis);
   });
 
@@ -318,7 +321,9 @@ describe('a configuration that cannot be used', () => {
 
   it('has no second problem that only follows from the first', () => {
     expect(problemsOf({ host: '0.0.0.0', tokenFile: '/nowhere' })).toHaveLength(1);
-    expect(problemsOf({ peerHost: '0.0.0.0' }, { INSTAFACE_CLUSTER_SECRET_FILE: '/nowhere' })).toHaveLength(1);
+    expect(
+      problemsOf({ peerHost: '0.0.0.0', peerTls: 'off' }, { INSTAFACE_CLUSTER_SECRET_FILE: '/nowhere' }),
+    ).toHaveLength(1);
   });
 
   it('finds out at the start that certificate and key cannot be used', () => {
@@ -345,12 +350,12 @@ describe('a configuration that cannot be used', () => {
     const folder = testFolder();
     writeFileSync(join(folder, 'empty'), '\n');
     const file = { DATABASE_PASSWORD_FILE: join(folder, 'empty') };
-    const twice = problemsOf({ database: 'mysql://graph:hush@db/graph' }, file);
+    const twice = problemsOf({ database: 'mysql://graph:hush@db/graph?tls=on' }, file);
     expect(twice.join()).toContain('DATABASE_PASSWORD_FILE is given too');
     expect(twice.join()).not.toContain('hush');
-    expect(problemsOf({ database: 'mysql://graph@db/graph' }, file).join()).toContain('holds the password');
+    expect(problemsOf({ database: 'mysql://graph@db/graph?tls=on' }, file).join()).toContain('holds the password');
     const gone = { DATABASE_PASSWORD_FILE: join(folder, 'gone') };
-    expect(problemsOf({ database: 'mysql://graph@db/graph' }, gone).join()).toContain('ENOENT');
+    expect(problemsOf({ database: 'mysql://graph@db/graph?tls=on' }, gone).join()).toContain('ENOENT');
   });
 
   it('names a value of the cluster by where it is', () => {

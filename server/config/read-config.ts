@@ -306,7 +306,13 @@ function checkSecret(source: ConfigSource, config: Config): void {
   const problem = config.schema.accounts && signingSecretProblem(isGiven ? config.clusterSecret : null, { isPublic });
   if (problem) source.problems.push(problem);
   const outside = [config.peerListen, ...config.peers.values()].find(({ host }) => !isLoopback(host));
-  if (isGiven || config.peerTls !== null || outside === undefined) return;
+  if (config.peerTls !== null || outside === undefined) return;
+  if (source.text('peerTls')?.text !== 'off')
+    source.problems.push(
+      `the links between nodes leave this machine (${writeAddress(outside)}), and would carry all data unencrypted; needed: certificates ` +
+        'in INSTAFACE_TLS_CERT_FILE, INSTAFACE_TLS_KEY_FILE and INSTAFACE_TLS_CA_FILE, or INSTAFACE_PEER_TLS=off if nobody else can listen on that network',
+    );
+  if (isGiven) return;
   source.problems.push(
     `INSTAFACE_CLUSTER_SECRET (or …_FILE) is missing; needed as soon as nodes talk over more than this machine ` +
       `(${writeAddress(outside)}): the same text of at least 16 characters on every node`,

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { isIP } from 'node:net';
 import { changeUrl, serverUrls } from '#server/graph/server-urls.ts';
+import { isLoopback } from './address.ts';
 import type { ConfigSource, Given } from './config-source.ts';
 
 export function readDatabaseUrl(source: ConfigSource): string | null {
@@ -19,7 +20,7 @@ export function readDatabaseUrl(source: ConfigSource): string | null {
 export function readRedisUrl(source: ConfigSource): string | null {
   const given = source.text('redis');
   if (given === null) return null;
-  const problem = redisUrlProblem(given.text);
+  const problem = redisUrlProblem(given.text, { mayBePlain: source.text('redisTls')?.text === 'off' });
   if (problem === null) return withPasswordFile(source, given, 'REDIS_PASSWORD_FILE');
   source.refuseSilently(given, problem, 'redis://user:password@host:port/number, or rediss:// for TLS');
   return given.text;
@@ -61,13 +62,19 @@ function databaseUrlProblem(text: string): string | null {
   const problem = parametersProblem(url, ['tls', 'ssl-mode'], tlsAdvice);
   if (problem !== null) return problem;
   if (url.searchParams.size > 1) return 'it has both tls and ssl-mode';
+  if (url.searchParams.size === 0 && !isLoopback(hostOf(url)))
+    return 'its server is on another machine, and it does not say how to encrypt the link: add ?tls=on, or ?tls=off if nobody else can listen on that network';
   const [[name, value] = ['tls', 'off']] = url.searchParams;
   const tls = tlsOf(name, value);
   if (tls === undefined) return `it has ${name}=${value}; ${tlsAdvice}`;
   // With an IP address, mysql2 would check the certificate for the name `localhost`.
-  if (tls === 'on' && isIP(url.hostname.replace(/^\[|\]$/g, '')) !== 0)
+  if (tls === 'on' && isIP(hostOf(url)) !== 0)
     return `with ${name}=${value} the host is the name in its certificate, no address; tls=authority does not look at the name`;
   return null;
+}
+
+function hostOf(url: URL): string {
+  return url.hostname.replace(/^\[|\]$/g, '');
 }
 
 /**
@@ -125,7 +132,7 @@ function unencoded(text: string): string | null {
   return `its user or password contains a character that must be encoded: write ${advice}`;
 }
 
-function redisUrlProblem(text: string): string | null {
+function redisUrlProblem(text: string, { mayBePlain }: { readonly mayBePlain: boolean }): string | null {
   const url = URL.parse(text);
   if (url === null) return unencoded(text) ?? 'it is not a valid URL';
   if (url.protocol !== 'redis:' && url.protocol !== 'rediss:') return `it begins with ${url.protocol}`;
@@ -144,11 +151,10 @@ function redisUrlProblem(text: string): string | null {
   const [overridden] =
     Object.entries(inAddress).find(([name, part]) => part !== '' && url.searchParams.has(name)) ?? [];
   if (overridden !== undefined) return `its parameter ${overridden} has no effect beside what stands before the "?"`;
-  return parametersProblem(
-    url,
-    redisParameters,
-    `begin with rediss:// for TLS. Known are ${redisParameters.join(', ')}`,
-  );
+  const advice = `begin with rediss:// for TLS. Known are ${redisParameters.join(', ')}`;
+  const problem = parametersProblem(url, redisParameters, advice);
+  if (problem !== null || mayBePlain || url.protocol === 'rediss:' || isLoopback(hostOf(url))) return problem;
+  return 'its server is on another machine, and the link is not encrypted: begin with rediss://, or set REDIS_TLS=off if nobody else can listen on that network';
 }
 
 /** The options of ioredis that take a text, and that this program does not set itself. */

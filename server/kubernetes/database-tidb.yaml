@@ -6,7 +6,8 @@ kind: ConfigMap
 metadata:
   name: instaface-database
 data:
-  url: mysql://instaface@graph-tidb:4000/instaface
+  # This TiDB has no certificate. With `tlsClient` in its settings, write `tls=on`.
+  url: mysql://instaface@graph-tidb:4000/instaface?tls=off
 ---
 apiVersion: pingcap.com/v1alpha1
 kind: TidbCluster

@@ -112,6 +112,9 @@ spec:
             - { name: INSTAFACE_SITE_URL, value: 'https://graph.example.com' }
             - { name: INSTAFACE_HOST, value: 0.0.0.0 }
             - { name: INSTAFACE_PEER_HOST, value: 0.0.0.0 }
+            # The links between nodes are not encrypted, unless the network of your pods does that. If others can listen on it, replace this
+            # by certificates: docs/operating.md, «Certificates between nodes».
+            - { name: INSTAFACE_PEER_TLS, value: 'off' }
             - { name: INSTAFACE_DATA, value: /data/node }
             - { name: INSTAFACE_CLUSTER_SECRET_FILE, value: /secrets/cluster-secret }
             - { name: INSTAFACE_TOKEN_FILE, value: /secrets/tokens }

@@ -73,7 +73,11 @@ export async function runFaults(options: FaultRunOptions): Promise<FaultRunRepor
       const disk = ['drop-unsynced', ...options.diskFaults, `slow-sync=${slowFile(folder)}`].join(',');
       const env = { INSTAFACE_TEST_DISK: disk, INSTAFACE_TRUSTED_NETWORK: '1', ...(options.soak && soakEnvironment) };
       if (options.net === null) return { env };
-      return { env, host: options.net.address(id), under: ['ip', 'netns', 'exec', id] };
+      return {
+        env: { ...env, INSTAFACE_PEER_TLS: 'off' },
+        host: options.net.address(id),
+        under: ['ip', 'netns', 'exec', id],
+      };
     },
     cleanUp: () => options.disks?.unmountAll(),
     onExit: (id, exit) => exits.add(id, exit),

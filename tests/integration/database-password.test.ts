@@ -21,7 +21,7 @@ describeOn('Linux', 'the database password, read with bash and GNU programs', ()
     const folder = testFolder();
     const file = join(folder, 'database-password');
     writeFileSync(file, content);
-    const env = { DATABASE_URL: 'mysql://instaface@mysql1/instaface', DATABASE_PASSWORD_FILE: file };
+    const env = { DATABASE_URL: 'mysql://instaface@mysql1/instaface?tls=off', DATABASE_PASSWORD_FILE: file };
     const sent = decodeURIComponent(new URL(readConfig({ flags: { id: 'n1' }, env }).databaseUrl).password);
     const words = ['-c', 'source "$1"; secrets=$2; trimmed database-password', 'bash', script, folder];
     expect(execFileSync('bash', words, { encoding: 'utf8' })).toBe(sent);

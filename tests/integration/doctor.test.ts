@@ -114,10 +114,10 @@ test.each([
 test.each([
   ['that nobody chose is a problem', {}, ['problem DATABASE']],
   ['that was chosen is a warning', { database: 'sqlite:/shared/graph.db' }, ['warning DATABASE']],
-  ['of a server is neither', { database: 'mysql://a:b@db/graph' }, []],
+  ['of a server is neither', { database: 'mysql://a:b@db/graph?tls=on' }, []],
 ])('a database %s if nodes are on several machines', async (_what, flags, expected) => {
   const env = { INSTAFACE_CLUSTER_SECRET: secret };
-  const input = { flags: { id: 'n1', peers: 'n2=192.0.2.7:4100', ...flags }, env };
+  const input = { flags: { id: 'n1', peers: 'n2=192.0.2.7:4100', peerTls: 'off', ...flags }, env };
   expect(troubles(await checkDatabaseHolder(input, readConfig(input)))).toEqual(expected);
 });
 

@@ -157,5 +157,5 @@ export async function startGroup(kind: string): Promise<ServerGroup> {
 }
 
 export function urlOf(servers: readonly GroupServer[]): string {
-  return `mysql://instaface:private@${servers.map(({ address }) => `${address}:3306`).join()}/instaface`;
+  return `mysql://instaface:private@${servers.map(({ address }) => `${address}:3306`).join()}/instaface?tls=off`;
 }
