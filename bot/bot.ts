@@ -1,5 +1,6 @@
 import { base, en, Faker } from '@faker-js/faker';
-import { connect, GraphError, type Client } from '#server/client/client.ts';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import {
   KnownGraph,
   nextAction,
@@ -41,7 +42,7 @@ export async function runBot(options: BotOptions): Promise<BotCounters> {
   const { urls, signal } = options;
   const record = new BotRecord();
   const { counters } = record;
-  const client = connect(urls, {
+  const client = connectCommand(urls, {
     timeoutMs,
     patienceMs,
     onRetry: (reason, waitedMs) => {

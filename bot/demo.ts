@@ -1,5 +1,6 @@
 import { base, en, Faker } from '@faker-js/faker';
-import { type AnyVariables, type Client, type ClientOptions, connect, GraphError } from '#server/client/client.ts';
+import { type AnyVariables, type Client, type ClientOptions, GraphError } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { type Action, type ActionResult, createdId, join, post } from './actions.ts';
 import { statusTexts } from './texts.ts';
 
@@ -34,7 +35,7 @@ export async function seedDemo(
   patienceMs: number,
   access: Pick<ClientOptions, 'token'> = {},
 ): Promise<boolean> {
-  const client = connect(urls, { timeoutMs: 5_000, patienceMs, ...access });
+  const client = connectCommand(urls, { timeoutMs: 5_000, patienceMs, ...access });
   const { users, first, last } = await client.query<Looked>(look, { last: `demo:${mutations}` });
   const begun = first.status === 'COMMITTED';
   if (begun ? last.status === 'COMMITTED' : users?.nodes.length !== 0) return false;

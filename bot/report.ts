@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { connect, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { actionNames, type Action, type Mix } from './actions.ts';
 
 /** Invariant at the end: sent = committed + refused + unanswered. */
@@ -79,7 +80,7 @@ const report = `mutation Report($input: BotReport!) {
 export function startReporting({ urls, record, settings, onSettings }: ReportingOptions): () => void {
   const id = randomUUID();
   // No retries, because the next report is newer.
-  const clients = urls.map((url) => connect([url], { timeoutMs, patienceMs: 0 }));
+  const clients = urls.map((url) => connectCommand([url], { timeoutMs, patienceMs: 0 }));
   const busy = new Set<Client>();
   const stop = new AbortController();
   const send = async (client: Client): Promise<void> => {

@@ -84,7 +84,7 @@ export type AssociationConnection = {
   readonly nodes: ReadonlyArray<Maybe<Entity>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The exact number of associations in the whole list. It is stored, so it costs no more for long lists. */
+  /** The exact number of associations in all pages. That of a list without conditions is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
@@ -941,18 +941,22 @@ export type DeletePayload = {
 
 /** The entities to delete. */
 export type DeleteStatusesInput = {
+  /** Confirms that missing or empty conditions mean all entities. */
+  readonly all?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** Only entities that meet all of these conditions. */
-  readonly where: StatusFilter;
+  readonly where?: InputMaybe<StatusFilter>;
 };
 
 /** The entities to delete. */
 export type DeleteUsersInput = {
+  /** Confirms that missing or empty conditions mean all entities. */
+  readonly all?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** Only entities that meet all of these conditions. */
-  readonly where: UserFilter;
+  readonly where?: InputMaybe<UserFilter>;
 };
 
 /** The entities that a deletion affects through `onDelete`. */
@@ -2365,7 +2369,7 @@ export type StatusConnection = {
   readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The exact length of the whole list. It is stored, so it costs no more for long lists. */
+  /** The number of entries in all pages. That of a list without conditions is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
@@ -2792,12 +2796,14 @@ export type UpdateStatusInput = {
 
 /** The entities to change, and their change. */
 export type UpdateStatusesInput = {
+  /** Confirms that missing or empty conditions mean all entities. */
+  readonly all?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** The same change for each of them. */
   readonly set: StatusChanges;
   /** Only entities that meet all of these conditions. */
-  readonly where: StatusFilter;
+  readonly where?: InputMaybe<StatusFilter>;
 };
 
 /** Only the given properties change. Null removes a property. */
@@ -2828,12 +2834,14 @@ export type UpdateUserInput = {
 
 /** The entities to change, and their change. */
 export type UpdateUsersInput = {
+  /** Confirms that missing or empty conditions mean all entities. */
+  readonly all?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
   /** The same change for each of them. */
   readonly set: UserChanges;
   /** Only entities that meet all of these conditions. */
-  readonly where: UserFilter;
+  readonly where?: InputMaybe<UserFilter>;
 };
 
 /** A person. */
@@ -3039,7 +3047,7 @@ export type UserConnection = {
   readonly nodes: ReadonlyArray<Maybe<User>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The exact length of the whole list. It is stored, so it costs no more for long lists. */
+  /** The number of entries in all pages. That of a list without conditions is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 

@@ -1,16 +1,16 @@
 import type { SessionStore } from './mirrored-store.ts';
+import { checkOptionNames } from './mistakes.ts';
 
 export type Token = string | null | undefined;
 
 export interface ClientOptions {
   /**
    * The access token, or a function that returns it. The function is called for each request and each connection. `isRefused`: a node has
-   * refused the last token, so get another one. Null: none. Default: INSTAFACE_TOKEN, in Node, unless the client has a
-   * `storage`, or somebody has tried to sign in or out with it.
+   * refused the last token, so get another one. Default: none.
    */
   readonly token?: Token | ((isRefused: boolean) => Token | Promise<Token>);
-  /** For operators: the subject of the person with whose rights the client reads and writes. */
-  readonly as?: string | undefined;
+  /** For operators: the subject of the person with whose rights the client reads and writes. `undefined` throws. */
+  readonly as?: string;
   /**
    * Where the session is kept: the browser's `local` or `session` storage, or an object such as React Native's AsyncStorage.
    * Default: in memory, and so it is if the browser blocks site data.
@@ -32,4 +32,15 @@ export interface ClientOptions {
   readonly onOpen?: ((acknowledged: unknown) => void) | undefined;
   /** Called before each retry. `waitedMs`: since the request was made. */
   readonly onRetry?: ((reason: string, waitedMs: number) => void) | undefined;
+}
+
+const names = 'token as storage patienceMs timeoutMs atLeast addsKeys takesPartial leavesSilent onOpen onRetry';
+
+/** Throws a TypeError. A misspelt option, or a missing name, would leave the rights of an operator. */
+export function checkClientOptions(options: ClientOptions): void {
+  checkOptionNames('connect()', options, names.split(' '));
+  if ('as' in options && (typeof options.as !== 'string' || options.as === ''))
+    throw new TypeError('the option as takes the name of a person. For a visitor, give no token');
+  if (typeof options.storage === 'string' && !/^(local|session)$/.test(options.storage))
+    throw new TypeError('the option storage takes local, session or an object');
 }

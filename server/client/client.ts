@@ -2,13 +2,14 @@ import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutatio
 import { confirmEmailMutation } from '#schema/link-documents.ts';
 import { throwIfAborted, unlessAborted } from './abort.ts';
 import type { RequestOptions } from './attempt.ts';
-import type { ClientOptions } from './client-options.ts';
+import { checkClientOptions, type ClientOptions } from './client-options.ts';
 import { Connection, type Sink } from './connection.ts';
 import { requestOf, type AnyDocument, type Operation } from './documents.ts';
 import type { Receive } from './download.ts';
 import { endable } from './endable.ts';
 import { follow } from './follow.ts';
 import { takeHandOver } from './hand-over.ts';
+import { checkOptionNames, lostCondition } from './mistakes.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
 import { dataOf } from './operations.ts';
 import type { Answer, Follow, GraphResult, Operations, TypedDocument, VariablesAnd } from './operations.ts';
@@ -67,6 +68,7 @@ export class Client implements Operations {
   #askNodesAtMs = 0;
 
   constructor(url: string | readonly string[], options: ClientOptions) {
+    checkClientOptions(options);
     this.#options = options;
     this.#learnsUrls = typeof url === 'string';
     this.connection = new Connection(typeof url === 'string' ? [url] : url, {
@@ -177,8 +179,10 @@ export class Client implements Operations {
   async #upload<Name extends string>(
     upload: FileUpload,
     path: string,
-    { onProgress, signal }: FileOptions,
+    options: FileOptions,
   ): Promise<Record<Name, string>> {
+    checkOptionNames('an upload', options, ['private', 'name', 'type', 'signal', 'onProgress']);
+    const { onProgress, signal } = options;
     throwIfAborted(signal);
     if (this.#learnsUrls) void this.#askNodes();
     const { changes } = this.#sessions;
@@ -246,6 +250,8 @@ export class Client implements Operations {
     const body = JSON.stringify(request);
     const { addsKeys = true } = this.#options;
     const isMutation = kindOf(request) === 'mutation';
+    const message = isMutation ? lostCondition(request.query, request.variables) : null;
+    if (message !== null) return { errors: [{ message, extensions: { code: 'BAD_INPUT', field: 'where' } }] };
     const keys = addsKeys && isMutation ? ownKeysOf(request, body) : 'all';
     // The other nodes must be known before this one fails.
     if (this.#learnsUrls) void this.#askNodes();

@@ -5,10 +5,10 @@ import { scriptedNode } from './testing/scripted-node.ts';
 
 /** Follows a subscription, or a live query. */
 function follow(urls: readonly string[], options: ClientOptions & { readonly query?: string } = {}) {
-  const graph = connect(urls, options);
+  const { query = 'subscription { event }', ...others } = options;
+  const graph = connect(urls, others);
   const received: unknown[] = [];
   const next = ({ data }: GraphResult): void => void received.push((data as { readonly event: number }).event);
-  const { query = 'subscription { event }' } = options;
   graph.watch({ query }, { next, error: (error) => received.push(error), complete: () => received.push('end') });
   onTestFinished(() => graph.close());
   return { connection: graph.connection, received };

@@ -46,7 +46,7 @@ export interface GraphClientOptions {
   readonly requestTimeoutMs: number;
   /** How long a request is retried, across all nodes. */
   readonly patienceMs: number;
-  /** Default: INSTAFACE_TOKEN from the environment. If that is missing too, no token is sent. */
+  /** Default: none. */
   readonly token?: string;
   readonly onRetry?: (reason: string) => void;
   /** Called once for a request that no node has answered for two seconds, so that users learn why nothing happens. */

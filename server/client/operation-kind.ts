@@ -42,12 +42,15 @@ export function ownKeysOf(request: SentDocument, body: string): 'none' | 'some' 
 
 /** The operation that the request chooses from its document. Undefined if the document is not valid. */
 function operationOf({ query, operationName }: SentDocument) {
+  const operations = definitionsOf(query).filter((each) => each.kind === Kind.OPERATION_DEFINITION);
+  return operations.find(({ name }) => name?.value === operationName) ?? operations[0];
+}
+
+/** The operations and fragments of a document. There are none if it is not valid. */
+export function definitionsOf(query: string) {
   try {
-    const operations = parse(query, { noLocation: true }).definitions.filter(
-      (each) => each.kind === Kind.OPERATION_DEFINITION,
-    );
-    return operations.find(({ name }) => name?.value === operationName) ?? operations[0];
+    return parse(query, { noLocation: true }).definitions.filter((each) => 'selectionSet' in each);
   } catch {
-    return undefined;
+    return [];
   }
 }

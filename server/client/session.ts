@@ -26,8 +26,6 @@ export class SessionKeeper {
   hasHadSession = false;
   /** Resolves when an asynchronous storage has been read. Null once `current` is known. */
   reading: Promise<void> | null = null;
-  /** Whether the client is that of a person: it has a storage, or somebody has tried to sign in or out. */
-  isUsed: boolean;
   readonly listeners = new Set<() => void>();
   readonly #storage: SessionStore | undefined;
   readonly #askRenewal: (renewal: string) => Promise<GraphResult>;
@@ -42,7 +40,6 @@ export class SessionKeeper {
   constructor(storage: ClientOptions['storage'], askRenewal: (renewal: string) => Promise<GraphResult>) {
     const found = typeof storage === 'string' ? storageOfBrowser(storage) : storage;
     this.#storage = found && this.#synchronous(found);
-    this.isUsed = storage !== undefined;
     this.#askRenewal = askRenewal;
     this.#load();
     if (storage && typeof addEventListener === 'function') addEventListener('storage', () => this.#load());
@@ -65,7 +62,6 @@ export class SessionKeeper {
 
   /** Keeps the session that `ask` returns, unless `end` is called in the meantime. */
   begin(ask: () => Promise<GraphResult>): Promise<Session> {
-    this.isUsed = true;
     const signOuts = this.#signOuts;
     return this.#exclusively(async () => {
       const session = sessionIn(await ask());
@@ -83,7 +79,6 @@ export class SessionKeeper {
   }
 
   end(): void {
-    this.isUsed = true;
     this.#signOuts++;
     this.#keep(null);
   }

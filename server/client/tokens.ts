@@ -48,11 +48,7 @@ export class Tokens {
   /** After a session the client is a visitor. The token of its options may have more rights than the person had. */
   get #source(): ClientOptions['token'] {
     if (this.#sessions.hasHadSession) return this.#sessions.current && ((isRefused) => this.#sessions.token(isRefused));
-    // The variable is meant for commands. A person who is not signed in must not get its rights.
-    const isOfPerson = this.#sessions.isUsed && this.#options.as === undefined;
-    const { token = isOfPerson || typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } =
-      this.#options;
-    return token;
+    return this.#options.token;
   }
 }
 

@@ -1,5 +1,6 @@
 /** `account`: shows or changes one account, or gives many people their email addresses. */
-import { connect, GraphError } from '#server/client/client.ts';
+import { GraphError } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import { operate, type ClusterTarget } from './cluster-commands.ts';
@@ -37,7 +38,7 @@ export async function accountCommand(name: string | undefined, options: AccountO
 async function showAccount(name: string, { json, urls }: ClusterTarget): Promise<string> {
   const document = `query Account($name: String!) @read(consistency: LINEARIZABLE) {
     account: accountWithName(name: $name) { name role email pendingEmail providers passkeys } }`;
-  const { account } = await connect(urls).query<{ readonly account: AccountState | null }>(document, { name });
+  const { account } = await connectCommand(urls).query<{ readonly account: AccountState | null }>(document, { name });
   if (account === null) throw new UsageError(`there is no account with the name ${name}.`);
   const lines = Object.entries(account).map(([field, value]) => `${field}: ${String(value ?? '') || 'none'}`);
   return json ? JSON.stringify(account) : lines.join('\n');
@@ -46,7 +47,7 @@ async function showAccount(name: string, { json, urls }: ClusterTarget): Promise
 /** Goes on after a row that is refused, and reports it. Sending a row again changes nothing. */
 async function setEmails(file: string, { json, urls }: ClusterTarget): Promise<string> {
   const text = readTextFile(file, { bytesMax: fileBytesMax });
-  const client = connect(urls);
+  const client = connectCommand(urls);
   type Declared = { readonly declared: { readonly subject: { readonly property: string } | null } };
   const { declared } = await client.query<Declared>('{ declared { subject { property } } }');
   const rows = emailRows(text, declared.subject?.property ?? 'handle');

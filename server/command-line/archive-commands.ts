@@ -1,5 +1,5 @@
 import { pipeline } from 'node:stream/promises';
-import { connect } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { readArchiveSettings } from '#server/config/archive-settings.ts';
 import { holdFile } from '#server/config/hold-file.ts';
 import { defaultPictureStore } from '#server/config/picture-settings.ts';
@@ -91,7 +91,7 @@ export async function undeleteCommand(
   const ids = [...new Set((await withFile(flags.ids, async (path) => readTextFile(path))).match(/(?<=^[ \t]*)\S+/gm))];
   if (ids.length === 0) throw new UsageError('The file of --ids has no ids.');
   for (const id of ids) decodeGlobalId(id, '--ids');
-  const client = connect(flags.urls);
+  const client = connectCommand(flags.urls);
   const { cluster } = await refused(markOfBackup(file));
   const live = (await client.query<{ cluster: { id: string } }>('{ cluster { id } }')).cluster.id;
   if (live !== cluster)

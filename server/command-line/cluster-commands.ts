@@ -1,4 +1,5 @@
-import { connect, type AnyVariables } from '#server/client/client.ts';
+import type { AnyVariables } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import type { GraphMark } from '#server/graph/store-port.ts';
 import { backupStateAt } from './backup-state.ts';
 import { statusQuery, type ClusterStatus, statusTable } from './status-table.ts';
@@ -89,5 +90,5 @@ function ask(
   variables: AnyVariables,
   timeoutMs = usualTimeoutMs,
 ): Promise<AnyVariables> {
-  return connect(urls, { timeoutMs, patienceMs: 2_000 }).query(document, variables);
+  return connectCommand(urls, { timeoutMs, patienceMs: 2_000 }).query(document, variables);
 }

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { connect, GraphError } from '#server/client/client.ts';
+import { GraphError } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import type { MigrationProgress } from '#server/gateway/context/async-functions.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
 
@@ -19,7 +20,7 @@ export async function migrateCommand(
   name: string,
   { urls, json, page, again }: ClusterTarget & { readonly page?: number; readonly again: boolean },
 ): Promise<string> {
-  const client = connect(urls);
+  const client = connectCommand(urls);
   let { progress } = await client.mutate<Answer>(startDocument, { name, page, again });
   for (let shown = -1; progress !== null; { progress } = await client.query<Answer>(progressDocument, { name })) {
     const { done, total, error } = progress;

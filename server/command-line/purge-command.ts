@@ -1,5 +1,6 @@
 import { CommitSize, isTooHeavy } from '#schema/commit-size.ts';
-import { connect, GraphError, type Client } from '#server/client/client.ts';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { isInverseName } from '#server/graph/derived-names.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -21,7 +22,7 @@ export async function purgeCommand(
     process.stderr.write(`${loss}\n`);
     if (!(await confirmByTyping('purge'))) return 'Nothing was changed.';
   }
-  const client = connect(urls);
+  const client = connectCommand(urls);
   const { type, property } = await meaningOf(client, name);
   const nextPage = property === undefined ? pagesOfType(client, type) : pagesOfProperty(client, { type, property });
   let deleted = 0;

@@ -176,7 +176,7 @@ function connectionType({ target, connection, edge }: ListTypes): ObjectTypeDefi
   return objectType(`
     "A page of a list of ${target}."
     type ${connection} {
-      "The exact length of the whole list. It is stored, so it costs no more for long lists."
+      "The number of entries in all pages. That of a list without conditions is stored, so it costs no more for long lists."
       totalCount: Int
       ${countBeforeField}
       "The edges of this page."

@@ -3,6 +3,7 @@ import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type E
 import { type StartedNode } from '#server/node/start-node.ts';
 import { type Log } from '#server/observability/logger.ts';
 import { endable } from '#server/client/endable.ts';
+import { checkOptionNames, lostCondition } from '#server/client/mistakes.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
 import { labelOfUpload, uploadOf, type FileUpload } from '#server/client/uploads.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -60,7 +61,7 @@ export class EmbeddedGraph implements Graph {
     const { node, failure } = options;
     this.#engine = node.engine ?? impossible('a graph within another program has no threads');
     this.#requestIds = new RequestIds(node.service.nodeId);
-    ({ query: this.query, mutate: this.mutate, live: this.live } = this.#operationsOf(undefined));
+    ({ query: this.query, mutate: this.mutate, live: this.live } = this.#operationsOf({}));
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.closed = promise;
     // Prevents an unhandled rejection in programs that do not use `closed`. Their next call reports the failure.
@@ -81,29 +82,38 @@ export class EmbeddedGraph implements Graph {
   }
 
   as(subject: string | null): ReturnType<Graph['as']> {
-    // Without this check, a missing name would give the rights of an operator.
-    if (subject !== null && typeof subject !== 'string')
-      throw new TypeError('as() takes the name of a person, or null');
+    checkSubject({ subject });
     return {
-      ...this.#operationsOf(subject),
+      ...this.#operationsOf({ subject }),
       sendPicture: (file, options) => this.sendPicture(file, { ...options, subject }),
       sendFile: (file, options) => this.sendFile(file, { ...options, subject }),
     };
   }
 
-  why(question: RightQuestion | ChangeQuestion): Promise<Explanation> {
-    return askWhy(this.query, question);
+  async why(question: RightQuestion | ChangeQuestion): Promise<Explanation> {
+    checkOptionNames('why()', question, [
+      'subject',
+      'right',
+      'id',
+      'property',
+      'type',
+      'input',
+      'association',
+      'target',
+    ]);
+    const { subject } = await this.#engine.actingAs(checkSubject(question));
+    return askWhy(this.query, { ...question, subject });
   }
 
-  #operationsOf(subject: string | null | undefined): Operations {
+  #operationsOf(who: Pick<OperationOptions, 'subject'>): Operations {
     const run = async (document: unknown, variables?: unknown, signal?: AbortSignal): Promise<never> =>
-      dataOf(await this.execute(document, variables, { subject, signal }));
+      dataOf(await this.execute(document, variables, { ...who, signal }));
     const follow = this.#follow.bind(this);
     return {
       query: run,
       mutate: run,
       live: (document: unknown, variables?: unknown, signal?: AbortSignal) =>
-        endable((returned) => follow({ document, variables, isLive: true, options: { subject, signal } }, returned)),
+        endable((returned) => follow({ document, variables, isLive: true, options: { ...who, signal } }, returned)),
     };
   }
 
@@ -120,16 +130,18 @@ export class EmbeddedGraph implements Graph {
 
   #upload(
     content: Blob | ArrayBuffer | ArrayBufferView,
-    { private: isPrivate = false, subject }: PictureOptions,
+    options: PictureOptions,
     label: (upload: FileUpload) => FileLabel | null,
   ): Promise<string> {
     return this.#run(async () => {
-      const { client, actor } = this.#clientOf(subject);
-      const sender = { client, payer: actor ? client : null, actor };
-      const upload = { ...sender, isPrivate, requestId: this.#requestIds.next(), traceparent: null };
+      checkOptionNames('an upload', options, ['subject', 'private', 'name', 'type', 'signal', 'onProgress']);
       const sent = uploadOf(content);
       const blob = 'size' in sent.content ? sent.content : new Blob([sent.content]);
       try {
+        const { client, actor, role } = await this.#clientOf(options);
+        if (role === 'read') throw new GraphError('FORBIDDEN', 'a visitor cannot upload');
+        const sender = { client, payer: actor ? client : null, actor, isPrivate: options.private ?? false };
+        const upload = { ...sender, requestId: this.#requestIds.next(), traceparent: null };
         return await this.#options.uploads.add(blob.stream().values(), {
           ...upload,
           bytes: sent.size,
@@ -159,18 +171,18 @@ export class EmbeddedGraph implements Graph {
     return this.#run(() => this.#subscribe({ document, variables, options }));
   }
 
-  /** Never rejects. */
+  /** Rejects only for a wrong option. */
   async #execute(operation: LocalOperation): Promise<AnyResult> {
-    const request = this.#prepare(operation);
+    const request = await this.#prepare(operation);
     if ('errors' in request) return copyOf(request);
     if (request.operation.type === OperationTypeNode.SUBSCRIPTION)
       return copyOf({ errors: [badInput('this is a subscription: call subscribe() for it')] });
     return copyOf(await this.#engine.answer(request, 'one'));
   }
 
-  /** Never rejects. If the subscription or the live query cannot start, its only result has the errors. */
+  /** Rejects only for a wrong option. If the subscription or the live query cannot start, its only result has the errors. */
   async #subscribe(operation: LocalOperation): Promise<AsyncIterableIterator<AnyResult>> {
-    const request = this.#prepare(operation);
+    const request = await this.#prepare(operation);
     const result = 'errors' in request ? request : await this.#start(request);
     return copiesOf(Symbol.asyncIterator in result ? result : [result][Symbol.iterator]());
   }
@@ -185,39 +197,45 @@ export class EmbeddedGraph implements Graph {
     return { errors: [badInput(`this is a ${type}: call execute() for it`)] };
   }
 
-  #prepare({
+  async #prepare({
     document,
     variables,
     options = {},
     isLive = false,
-  }: LocalOperation): OperationRequest | RequestErrorResult {
+  }: LocalOperation): Promise<OperationRequest | RequestErrorResult> {
+    checkOptionNames('an operation', options, ['subject', 'operationName', 'signal']);
+    // Options in its place would be ignored, such as a subject.
+    if (options.signal && !('aborted' in options.signal)) throw new TypeError('the signal must be an AbortSignal');
     try {
       const sent = {
         query: documentText(document),
         operationName: options.operationName,
         variables: asJson(variables ?? {}),
       };
+      const lost = lostCondition(sent.query, variables ?? {});
+      if (lost !== null) throw badInput(lost);
       return this.#engine.prepare(sent, {
         // Not needed here: the node's answers always include the mutations that it has acknowledged.
         atLeast: 0 as LogIndex,
         isLive,
         ownsData: true,
-        ...this.#clientOf(options.subject),
+        ...(await this.#clientOf(options)),
         requestId: this.#requestIds.next(),
         signal: options.signal ?? new AbortController().signal,
       });
     } catch (error) {
       if (error instanceof GraphQLError) return { errors: [error] };
+      if (error instanceof GraphError)
+        return { errors: [new GraphQLError(error.message, { extensions: { code: error.code } })] };
       throw error;
     }
   }
 
-  #clientOf(subject: string | null | undefined): Pick<OperationRequest, 'client' | 'owner' | 'role' | 'actor'> {
+  async #clientOf(options: OperationOptions): Promise<Pick<OperationRequest, 'client' | 'owner' | 'role' | 'actor'>> {
     const client = 'this program';
-    if (subject === undefined) return { client, owner: client, role: 'operate' };
-    const actor = this.#engine.actorOf({ role: 'write', subject });
-    if (actor !== undefined)
-      return { client: ownerOf(subject) ?? 'visitors', owner: ownerOf(subject), role: 'write', actor };
+    if (!('subject' in options)) return { client, owner: client, role: 'operate' };
+    const { actor, role, subject } = await this.#engine.actingAs(checkSubject(options));
+    if (actor !== undefined) return { client: ownerOf(subject) ?? 'visitors', owner: ownerOf(subject), role, actor };
     throw badInput('the option subject needs a schema with rules: mark a property with @subject');
   }
 
@@ -260,6 +278,12 @@ export class EmbeddedGraph implements Graph {
     onStopped();
     this.#onClosed();
   }
+}
+
+/** Without this check, a missing name would give the rights of an operator, or those of nobody. */
+function checkSubject({ subject }: Pick<OperationOptions, 'subject'>): string | null {
+  if (subject === null || (typeof subject === 'string' && subject !== '')) return subject;
+  throw new TypeError('a subject is the name of a person, or null for a visitor');
 }
 
 function coded(code: string, message: string, options?: ErrorOptions): Error {

@@ -83,9 +83,9 @@ export interface OperationOptions {
   readonly operationName?: string | undefined;
   /**
    * Runs the operation as a client whose token has this subject, with the role `write` and under the access rules of the schema. Null: as a
-   * client whose token does not name a subject. Default: as an operator, to whom the rules do not apply.
+   * visitor. Without the option: as an operator, to whom the rules do not apply. `undefined` is refused.
    */
-  readonly subject?: string | null | undefined;
+  readonly subject?: string | null;
   /** Ends the wait, or the subscription. A mutation may take effect nevertheless. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -108,7 +108,7 @@ export interface Graph extends Operations {
   readonly url: string;
   /**
    * The graph as a client sees it whose token has this subject: with the role `write`, and under the access rules of the schema. Null: a
-   * client whose token does not name a subject.
+   * visitor, with the role `read`.
    */
   as(subject: string | null): Operations & Pick<Graph, 'sendFile' | 'sendPicture'>;
   /** Whether the rules give a client a right, and why. Nothing is changed. Rejects with `GraphError`. */
@@ -118,8 +118,8 @@ export interface Graph extends Operations {
   /** Keeps any file that the schema allows. Resolves to its path. Rejects with `GraphError`. */
   sendFile(file: Blob | ArrayBuffer | ArrayBufferView, options?: FileOptions): Promise<string>;
   /**
-   * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only if the
-   * graph has stopped (`STOPPED`).
+   * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only for a
+   * wrong option, or if the graph has stopped (`STOPPED`).
    */
   execute<Data, Variables>(
     document: TypedDocument<Data, Variables>,
@@ -132,7 +132,7 @@ export interface Graph extends Operations {
   ): Promise<GraphResult<Data>>;
   /**
    * Starts a subscription or a live query (`query @live`). It is active when the promise resolves. If it cannot start, its only result has
-   * the errors. It ends with the loop that reads it, with `signal`, or with the graph. Rejects only if the graph has stopped (`STOPPED`).
+   * the errors. It ends with the loop that reads it, with `signal`, or with the graph. Rejects like `execute`.
    */
   subscribe<Data, Variables>(
     document: TypedDocument<Data, Variables>,

@@ -1,4 +1,5 @@
 /** Checks the arguments of `later` and `cancel`, in the thread or the process of the function that calls them. */
+import { checkOptionNames } from '#server/client/mistakes.ts';
 import { isKeyText, storedKey } from '#server/graph/key-text.ts';
 import { jobKeyCharactersMax } from '#server/graph/limits.ts';
 import { GraphRefusal, jsonOf, timeOf } from './given-values.ts';
@@ -20,13 +21,18 @@ export const keyedNames = { prefix: '#', after: '$' } as const;
 /** `nowMs`: the time of a job without `at`. */
 export function askedLater(
   app: Exports,
-  [job, input, options]: LaterArguments,
+  [job, input, given]: LaterArguments,
   nowMs: number,
 ): JobChange & { readonly job: AskedJob } {
   const name = exportedName('later', app, job);
+  // A time that is missing by mistake, or given in place of the options, must not mean at once.
+  const options = given ?? {};
+  if (typeof options !== 'object' || options instanceof Date)
+    throw new TypeError('later() takes options such as { at }');
+  checkOptionNames('later()', options, ['at', 'key']);
   return {
-    name: options?.key === undefined ? null : keyedName('later', name, options.key),
-    job: { function: name, input: jsonOf('later', input), at: timeOf(options?.at ?? new Date(nowMs)) },
+    name: 'key' in options ? keyedName('later', name, options.key) : null,
+    job: { function: name, input: jsonOf('later', input), at: timeOf('at' in options ? options.at : new Date(nowMs)) },
   };
 }
 

@@ -62,7 +62,9 @@ export function askedList(
       throw new GraphError('BAD_INPUT', `${given.type}.${given.field} takes no ${argument}`);
     return type === undefined ? [] : texts.map((text) => reader.read(text, type, argument));
   };
-  const stated = inputsOf('where', given.where).flatMap((each) => conditionsOf(asked, each, sortForm));
+  const stated = inputsOf('where', given.where).flatMap((each) =>
+    conditionsOf(asked, each, sortForm, { isStrict: true }),
+  );
   // A step of a field with `@through` may name the client.
   const where = stated.some(dependsOnClient) ? withClient(stated, personOfCaller(context)) : stated;
   // A query would mark its answer as partial.

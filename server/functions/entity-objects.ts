@@ -1,4 +1,5 @@
 /** Shows entities to functions as objects, in their thread. Reading an association, a long text or a computed property asks the leader. */
+import { undefinedMember } from '#server/client/mistakes.ts';
 import { isTextReference } from '#server/graph/long-texts.ts';
 import { GraphRefusal, idIn, jsonOf, lengthOf, rightsHint } from './given-values.ts';
 import type { Answers, FileNote, GivenSelection, ListName, GraphRequest, SentEntity } from './messages.ts';
@@ -150,7 +151,10 @@ const inputsMax = 4;
 function withInput(inputs: readonly string[], call: string, input: unknown): readonly string[] {
   if (inputs.length === inputsMax)
     throw new GraphRefusal('BAD_INPUT', `${call}: a list takes at most ${inputsMax} filters and ${inputsMax} orders`);
-  return [...inputs, jsonOf(call, input)];
+  const json = jsonOf(call, input);
+  const lost = call !== 'where' ? null : json === 'null' ? 'the filter' : undefinedMember(input);
+  if (lost !== null) throw new GraphRefusal('BAD_INPUT', `where: ${lost} has no value: give it one, or leave it out`);
+  return [...inputs, json];
 }
 
 /** A hidden property reads as null. A copy must leave it out, or an update with that copy would erase its value. */

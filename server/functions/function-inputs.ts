@@ -47,6 +47,8 @@ export class FunctionInputs {
     if (type.kind === Kind.NON_NULL_TYPE) return this.#value(value, type.type, path);
     if (type.kind === Kind.LIST_TYPE) {
       const items: readonly unknown[] = Array.isArray(value) ? value : [value];
+      if (type.type.kind === Kind.NON_NULL_TYPE && items.includes(null))
+        throw new GraphError('BAD_INPUT', `${path}[${items.indexOf(null)}] has no value`);
       return items.map((item, index) => this.#value(item, type.type, `${path}[${index}]`));
     }
     const fields = this.known.input(type.name.value)?.fields;

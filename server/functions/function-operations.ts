@@ -7,7 +7,7 @@ import type { Caller, CallerCheck } from '#server/gateway/context/caller.ts';
 import { hasPassingError } from '#server/gateway/execution/live-queries.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
-import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
+import { GraphError, refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { JobError, SentByJob } from './job-client.ts';
 import { mutateOnce, type Receipts } from './job-receipts.ts';
@@ -61,8 +61,12 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
   const requestIds = new RequestIds(node);
   return async ({ query, variables, idempotencyKey, isOfCaller, subject, client: charged }, known, call) => {
     const added = new Map<string, MutationAnswer>();
-    const client = isOfCaller ? call?.caller : subject === undefined ? operator : clientWith(subject, engine);
-    if (client === null) return refused('BAD_INPUT', 'as() needs a schema with people: mark a type with @subject');
+    const client = isOfCaller
+      ? call?.caller
+      : subject === undefined
+        ? operator
+        : await clientWith(subject, engine, call);
+    if (client instanceof GraphError) return refused(client.code, client.message);
     if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
     const reads = CallReads.of(call?.caller.liveRun);
     const checkCaller = async () => {
@@ -114,13 +118,18 @@ export function operationsAt({ access, engine }: Gateway, node: string): Execute
   };
 }
 
-/** The client whose token has this subject. Null if the rules cannot tell who that is. */
-function clientWith(subject: string | null, engine: OperationEngine) {
-  const actor = engine.actorOf({ role: 'write', subject });
-  if (actor?.subject !== subject) return null;
+/** The client that has this name, or why there is none. */
+async function clientWith(name: string | null, engine: OperationEngine, call: RunningCall | undefined) {
+  const client = await engine.actingAs(name, call?.index).catch((error: unknown) => {
+    if (error instanceof GraphError) return error;
+    throw error;
+  });
+  if (client instanceof GraphError) return client;
+  if (client.actor?.subject !== client.subject)
+    return new GraphError('BAD_INPUT', 'as() needs a schema with people: mark a type with @subject');
   // These idempotency keys are apart from those of the operator, and from those that the person sends.
-  const owner = `${operator.owner} as ${hash('sha256', JSON.stringify(subject), 'base64url').slice(0, 32)}`;
-  return { role: 'write', subject, actor, owner } as const;
+  const owner = `${operator.owner} as ${hash('sha256', JSON.stringify(name), 'base64url').slice(0, 32)}`;
+  return { ...client, owner };
 }
 
 /**

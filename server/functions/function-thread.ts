@@ -211,6 +211,8 @@ function callFunction(name: string, given: readonly unknown[], { me, visibleMe =
 /** The leader checks that it has the right type. */
 function sentResult(name: string, result: unknown): readonly string[] | string {
   const wanted = outline.results.get(name);
+  if (wanted?.kind === 'boolean' && result !== undefined && !result)
+    return result === null && !wanted.isRequired ? 'null' : 'false';
   if (wanted?.kind === 'value')
     try {
       return resultAsJson(result, propertiesBytesMax);

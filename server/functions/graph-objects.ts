@@ -39,9 +39,10 @@ export class GraphObjects {
         return name === 'may' && this.#isRight(given[0]) ? this.#may(given) : this.#entityBy(name, type, given[0]);
       };
     Reflect.setPrototypeOf(this.graph, this.look);
+    // A deletion returns nothing. Null would be the answer of a mutation that ends with it.
     for (const name of outline.writes)
       this.graph[name] = (input: unknown) =>
-        this.entities.shownOrNull(ask({ kind: 'mutate', name, input: jsonOf(name, input) }));
+        this.entities.shownOrNull(ask({ kind: 'mutate', name, input: jsonOf(name, input) })) ?? undefined;
   }
 
   /** If the app has a type Operator, the function that reads it gets the members of `operator`. */
@@ -84,14 +85,13 @@ export class GraphObjects {
     const entries = isKey ? Object.entries(by as Readonly<Record<string, unknown>>) : [];
     const [key] = entries;
     if (key === undefined) return this.entities.shown(this.#ask({ kind: 'entity', type, id: idIn(by) }));
-    const [property, given = null] = key;
+    const [property, given] = key;
+    // A misspelt name would find nothing, and so pass a check for a ban.
+    const [lost] = entries.find(([, value]) => value === undefined) ?? [];
+    if (lost !== undefined) throw new GraphRefusal('BAD_INPUT', `${call}: ${lost} is undefined: give a value, or null`);
     const { keys = [], combinations = [] } = this.#outline.lookups.get(type) ?? {};
-    const isGiven = (parts: readonly string[]): boolean =>
-      parts.length === entries.length && entries.every(([name]) => parts.includes(name));
-    if (combinations.some(isGiven) || (combinations.length > 0 && !keys.includes(property))) {
-      const values = jsonOf(call, Object.fromEntries(entries.map(([name, value = null]) => [name, value])));
-      return this.entities.shownOrNull(this.#ask({ kind: 'combination', type, values }));
-    }
+    if (entries.length > 1 || (combinations.length > 0 && !keys.includes(property)))
+      return this.entities.shownOrNull(this.#ask({ kind: 'combination', type, values: jsonOf(call, by) }));
     if (given !== null && typeof given !== 'string' && typeof given !== 'number')
       throw new GraphRefusal('BAD_INPUT', `${call}: ${property} must be a string, not ${describe(given)}`);
     const text = String(given ?? '');

@@ -1,6 +1,7 @@
 /** The `client` of an async function, in the process that runs it. */
 import { hash } from 'node:crypto';
 import { print } from '@0no-co/graphql.web';
+import { lostCondition } from '#server/client/mistakes.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { refusalDetails, type RefusalDetails } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
@@ -125,6 +126,8 @@ function operationsWith(keyOf: ReturnType<typeof keysWith>, send: SendOperation)
     const query = isSyntaxTree(document) ? print(document) : String(document);
     const idempotencyKey = keyOf([query, variables]);
     const json = JSON.parse(JSON.stringify(variables)) as Properties;
+    const message = lostCondition(query, variables);
+    if (message !== null) throw new OperationFailed({ code: 'BAD_INPUT', message, isBug: true }, null);
     const { data, error } = await send({ query, variables: json, idempotencyKey });
     if (error === null) return data;
     throw new OperationFailed(error, data);

@@ -44,7 +44,7 @@ export interface GatewayConfig extends Pick<Config, Settings> {
   readonly peerAddress?: Config['peerAddress'];
   /** Modules sign tokens with it. */
   readonly clusterSecret?: string;
-  readonly schema: Pick<Config['schema'], 'functions'>;
+  readonly schema: Pick<Config['schema'], 'functions' | 'accounts'>;
   readonly timings: Pick<Config['timings'], 'slowOperationMs' | 'keepAliveMs'>;
   readonly limits: Pick<Config['limits'], Limits>;
 }

@@ -117,7 +117,8 @@ export class Gateway {
     this.#addresses = new ClientAddresses(config.trustedProxies);
     const { position, clients: counts } = options.thread ?? { position: 0, clients: newClientCounts() };
     const services = openModules(options, (origin) => this.#origins.isNamed(origin));
-    this.access = new Access(config, log, sessionsOf(services));
+    const storedName = async (name: string) => (await this.engine.actingAs(name)).subject ?? name;
+    this.access = new Access(config, log, sessionsOf(services), storedName);
     this.#origins = new AllowedOrigins(options, { hasAccounts: this.access.sessions !== null });
     this.#rate = new RateLimit({ ...config.limits, counts });
     this.engine = new OperationEngine(options, services);

@@ -83,8 +83,8 @@ test('an entity stands for its id, a copy of it can be an input, and a number ca
   const { graph, run } = await appThatRuns();
   await run(`graph.updateTool({ ...saw, due: 0, parts: { connect: [graph.createPart({}), { id: graph.createPart({}) }] } });
     graph.deletePart(saw.parts.first(1)[0]);
-    graph.createTool({ name: 'undefined' });
-    if (graph.tool({ name: undefined }) !== null) throw new Error('found by no name');`);
+    graph.createTool({ name: 'null' });
+    if (graph.tool({ name: null }) !== null) throw new Error('found by no name');`);
   expect(await graph.query('{ tool(name: "saw") { due parts { totalCount } } }')).toEqual({
     tool: { due: '1970-01-01T00:00:00.000Z', parts: { totalCount: 1 } },
   });

@@ -13,7 +13,7 @@ extend type Mutation { run(code: String!): Boolean @access(call: ["signedIn"])  
 const functions = `
 import { mkdirSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-const inYear = (year, key) => ({ at: new Date(String(year)), key });
+const inYear = (year, key) => ({ at: new Date(String(year)), ...(key !== undefined && { key }) });
 const isFirst = () => mkdirSync(import.meta.dirname + '/tried', { recursive: true }) !== undefined;
 export async function remind() {}
 export async function other() {}

@@ -155,7 +155,7 @@ describe.each([3, 250, 1_100])('with %i messages', (count) => {
     const graph = await started();
     const owners = [await writer(graph, 'ada', count), await writer(graph, 'bob', count)];
     const [id] = await batch(graph, [{ createGroup: { owners: owners.map((owner) => owner.id) } }]);
-    expect(await codeOf(change(graph, '{ deletePeople(input: { where: {} }) { count } }'))).toBe('REFUSED');
+    expect(await codeOf(change(graph, '{ deletePeople(input: { all: true }) { count } }'))).toBe('REFUSED');
     const codes = await Promise.all(owners.map((owner) => leave(graph, owner)));
     expect(new Set(codes)).toEqual(new Set(['done', 'REFUSED']));
     await batch(graph, [
@@ -177,7 +177,7 @@ test('small deletions that together are too much for one commit are executed, al
     {},
     { data, social: false, env: { INSTAFACE_PRELOAD_PERCENT: '0' } },
   );
-  expect(await change(graph, '{ deletePeople(input: { where: {} }) { count } }')).toEqual({
+  expect(await change(graph, '{ deletePeople(input: { all: true }) { count } }')).toEqual({
     deletePeople: { count: 40 },
   });
   expect(await countsIn(graph)).toEqual([0, 0]);

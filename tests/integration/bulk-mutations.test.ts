@@ -127,9 +127,10 @@ test('a bulk mutation acts on what meets its conditions at its commit', async ()
     const execute = interrupted(random.pick(cluster.running), async () => {
       if ((sent += 1) < 3) for (let left = 2; left > 0; left--) await changeSomething();
     });
+    const input = where === '{}' ? 'all: true' : `where: ${where}`;
     const field = isDeletion
-      ? `deleteTools(input: { where: ${where} })`
-      : `updateTools(input: { where: ${where}, set: { mark: ${round} } })`;
+      ? `deleteTools(input: { ${input} })`
+      : `updateTools(input: { ${input}, set: { mark: ${round} } })`;
     const { data, errors } = await execute(person?.name, `mutation { it: ${field} { count } }`);
     const right = [...tools].filter((tool) => meets(tool) && isReadable(tool, person));
     expect({ field, errors, data }).toEqual({ field, data: { it: { count: right.length } } });

@@ -82,7 +82,6 @@ test('the client of a person never takes the token of commands', async () => {
   const [mistyped, signedOut] = [open(), open()];
   await expect(mistyped.signIn('ada', 'a wrong one')).rejects.toThrow('wrong');
   signedOut.signOut();
-  for (const client of [open({ storage }), open({ token: null }), mistyped, signedOut])
+  for (const client of [open({ storage }), open({ token: null }), open(), mistyped, signedOut])
     expect(await client.token()).toBeNull();
-  expect(await open().token()).toBe(operator.token);
 });

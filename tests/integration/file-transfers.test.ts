@@ -26,7 +26,7 @@ async function site(env = {}, data = testFolder()) {
   // The people are there already after a restart.
   for (const name of ['ada', 'bob'])
     await graph.execute(`mutation { createPerson(input: { name: "${name}" }) { person { id } } }`);
-  const as = (name?: string): Client => connect([graph.url], { as: name, patienceMs: 0 });
+  const as = (name?: string): Client => connect([graph.url], { ...(name && { as: name }), patienceMs: 0 });
   return { graph, ada: as('ada'), bob: as('bob'), operator: as() };
 }
 

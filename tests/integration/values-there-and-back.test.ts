@@ -50,7 +50,7 @@ const afterNumbers = [
 ];
 
 async function replacePosts(graph: Graph, posts: readonly object[]): Promise<void> {
-  await change(graph, '{ deletePosts(input: { where: {} }) { count } }');
+  await change(graph, '{ deletePosts(input: { all: true }) { count } }');
   const create = '($input: CreatePostInput!) { createPost(input: $input) { __typename } }';
   await Promise.all(posts.map((input) => change(graph, create, { input })));
 }

@@ -100,6 +100,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'consensus/collections',
       'consensus/core',
       'schema',
+      'server/client',
       'server/scheduling',
       'server/graph',
       'server/declarations',

@@ -108,7 +108,7 @@ export const graph = connect(nodeRoot, {
     if (isRefused && viewedPerson !== null) viewAs(null);
     return isRefused ? waitForToken() : currentToken();
   },
-  as: viewedPerson?.subject,
+  ...(viewedPerson && { as: viewedPerson.subject }),
   storage: isBesideApp ? operatorSessionStore : sessionStore,
   onOpen,
   atLeast: wantedIndex,

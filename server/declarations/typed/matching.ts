@@ -49,6 +49,11 @@ export function matchingText(
   // A property that is declared twice is reported where it is declared.
   const byName = new Map(inputFields(entity, known).map((field) => [field.name, updateFieldText(field, known)]));
   const fields = [...byName.values()];
+  const chosen = `
+    "Only entities that meet all of these conditions."
+    where: ${filter}
+    "Confirms that missing or empty conditions mean all entities."
+    all: Boolean`;
   const update =
     fields.length === 0
       ? ''
@@ -68,17 +73,13 @@ export function matchingText(
       commit: Commit
     }
     "The entities to delete."
-    input ${names.deleteInput} {
-      "Only entities that meet all of these conditions."
-      where: ${filter}! ${keyText}
-    }
+    input ${names.deleteInput} { ${chosen} ${keyText} }
     ${
       fields.length === 0
         ? ''
         : `"The entities to change, and their change."
            input ${names.updateInput} {
-             "Only entities that meet all of these conditions."
-             where: ${filter}!
+             ${chosen}
              "The same change for each of them."
              set: ${changes}! ${keyText}
            }

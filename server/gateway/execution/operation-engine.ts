@@ -3,8 +3,11 @@ import type { FairPool } from '#server/scheduling/fair-pool.ts';
 import { cacheBaseOf, cacheParts, documentCacheBytesFor, inFlightBytesOfThread } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { nameOfPerson } from '#server/graph/person-names.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { readPeopleNamed } from '../context/people-named.ts';
+import { readAtOneIndex } from '../context/read-at-one-index.ts';
 import { DocumentCache } from '../documents/document-cache.ts';
 import { TrustedDocuments, type AskedDocument } from '../documents/trusted-documents.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
@@ -134,6 +137,23 @@ export class OperationEngine {
   /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   actorOf(client: Pick<KnownClient, 'role' | 'subject' | 'session'>): Actor | undefined {
     return this.#actors.of(client);
+  }
+
+  /**
+   * The client as whom an operator acts. `name`: as the person would sign in, so in any case where accounts ignore that. Null: a
+   * visitor. Rejects with GraphError.
+   */
+  async actingAs(name: string | null, atLeast = 0 as LogIndex) {
+    const { config, declarations, service } = this.#options;
+    const property = declarations.rules?.subject;
+    let subject = name;
+    if (name !== null && property && (property.isEmail || config.schema.accounts)) {
+      const read = await service.openRead({ consistency: 'SESSION', atLeast });
+      const [person = null] = await readAtOneIndex(read, (reader) => readPeopleNamed(reader, name, property));
+      subject = nameOfPerson(person, property) ?? name;
+    }
+    const role = name === null && property ? 'read' : 'write';
+    return { role, subject, actor: this.actorOf({ role, subject }) } as const;
   }
 
   /**

@@ -39,6 +39,8 @@ export class Access implements CallerCheck {
   readonly #log: Log;
   /** Checks the sessions of accounts. Null if nobody signs in here. */
   readonly sessions: SessionCheck | null;
+  /** The stored spelling of a name with which a person signs in. Fails with GraphError. */
+  readonly #storedName: (name: string) => MaybePromise<string>;
   readonly #held = new Set<Held>();
   readonly #verifiedMax: number;
   #credentials: Credentials;
@@ -48,7 +50,9 @@ export class Access implements CallerCheck {
     config: Credentials & Partial<Pick<GatewayConfig, 'limits'>>,
     log: Log,
     sessions: SessionCheck | null = null,
+    storedName: (name: string) => MaybePromise<string> = (name) => name,
   ) {
+    this.#storedName = storedName;
     this.#log = log;
     this.sessions = sessions;
     this.#verifiedMax = verifiedTokensFor(config.limits ? cacheBaseOf(config.limits) : 0);
@@ -156,11 +160,14 @@ export class Access implements CallerCheck {
       if (operator.role === null) return operator;
       if (operator.role !== 'operate') return stranger(address, 'TOKEN_NOT_OPERATOR');
       const { name, expiresAtMs, session } = operator;
-      const person = { ...actorNamed(subject, address), name, expiresAtMs };
-      if (session === undefined || this.sessions === null) return person;
       // The commands of the person carry no session that the leader could check, and this node may lag.
-      return this.sessions.confirm(session).then(
-        () => ({ ...person, operatorSession: session }),
+      return Promise.all([this.#storedName(subject), session && this.sessions?.confirm(session)]).then(
+        ([stored]) => ({
+          ...actorNamed(stored, address),
+          name,
+          expiresAtMs,
+          ...(session && { operatorSession: session }),
+        }),
         (error: unknown) => {
           const problem = this.#unchecked(error);
           return stranger(address, problem.code === 'UNAUTHENTICATED' ? 'TOKEN_EXPIRED' : problem);

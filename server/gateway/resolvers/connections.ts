@@ -129,12 +129,15 @@ export interface ConnectionArguments extends PagingArguments {
   readonly until?: number | null;
 }
 
+/** `count`: for a list with `since` or `until`, which is shorter than the stored one. */
 export function associationConnection(
   { reader }: OperationContext,
   { from, type }: { readonly from: EntityId; readonly type: string },
   args: ConnectionArguments,
+  count?: () => MaybePromise<number | null>,
 ): Connection {
-  return twoWayConnection<Edge, ListPosition>(new AssociationList(reader, from, type, args), args);
+  const list: TwoWayList<Edge, ListPosition> = new AssociationList(reader, from, type, args);
+  return twoWayConnection(count ? Object.assign(list, { count }) : list, args);
 }
 
 /** A class, because each row of an answer makes one, and closures would take several times the memory. */

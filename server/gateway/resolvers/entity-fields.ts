@@ -25,9 +25,8 @@ import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
-import { associationConnection, twoWayConnection } from './connections.ts';
-import { filteredAssociations } from './filtered-list.ts';
-import { listFieldOf } from './list-field.ts';
+import { twoWayConnection } from './connections.ts';
+import { associationList } from './filtered-list.ts';
 import type { ListArguments } from './list-plan.ts';
 import { aggregateAlongPaths } from './path-aggregate.ts';
 import { withTraits, type FieldResolvers, type Resolver } from './resolver.ts';
@@ -164,15 +163,6 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
 function undeclaredThen(holder: Holder, type: string, name: string): never {
   const remedy = `give it a value, or declare a @default for ${name}`;
   throw schemaDiffers(holder, `this ${type} was written before ${name} was required: ${remedy}`);
-}
-
-function associationList(type: string): Resolver {
-  const fieldOf = listFieldOf(type);
-  return ({ id: from }: Entity, args: ListArguments, context, info) => {
-    const field = args.where || args.orderBy || args.thenBy ? fieldOf(args, context, info) : null;
-    if (field === null || field.plan.isPlain) return associationConnection(context, { from, type }, args);
-    return filteredAssociations(context, { field, from }, args);
-  };
 }
 
 function storedAssociation(name: string, { associations }: Declarations): string {

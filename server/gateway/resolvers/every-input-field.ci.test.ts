@@ -114,6 +114,9 @@ function* valuesOf(type: GraphQLInputType, scalars: Bench['scalars']): Generator
     // Without a required field, an empty object may be valid and change nothing.
     if (required.length === 0) for (const field of fields) yield* productOf([field], scalars);
     yield* productOf(required, scalars);
+    // A mutation of many entities needs conditions, or this flag.
+    if (fields.some(({ name }) => name === 'all'))
+      for (const each of productOf(required, scalars)) yield { ...each, all: true };
   }
 }
 

@@ -31,9 +31,9 @@ import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
 import { conditionsForReader } from './caller-in-where.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
-import { cursorOfEdge, type Connection, type Edge } from './connections.ts';
+import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { presentCursor } from './former-cursors.ts';
-import type { ListField, Row } from './list-field.ts';
+import { listFieldOf, type ListField, type Row } from './list-field.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { TwoWayList } from './paging.ts';
@@ -57,11 +57,27 @@ export function listOfType(context: OperationContext, name: string, args: ListAr
   return plan.isPlain ? allOfType(context, type, args) : twoWayConnection(new FilteredList(context, plan, null), args);
 }
 
-export function filteredAssociations(context: OperationContext, row: RowList, args: ListArguments): Connection {
+/** The resolver of a list of associations. Only one with conditions, an order or a range of time needs a plan. */
+export function associationList(type: string) {
+  const fieldOf = listFieldOf(type);
+  return ({ id: from }: Pick<Entity, 'id'>, args: ListArguments, context: OperationContext, info: FieldInfo) => {
+    const isPlanned = args.where || args.orderBy || args.thenBy || (args.since ?? args.until ?? null) !== null;
+    const field = isPlanned ? fieldOf(args, context, info) : null;
+    if (field === null) return associationConnection(context, { from, type }, args);
+    return filteredAssociations(context, { field, from }, args);
+  };
+}
+
+function filteredAssociations(context: OperationContext, row: RowList, args: ListArguments): Connection {
+  const { field, from } = row;
+  if (field.plan.isPlain) {
+    const count = field.plan.where.length === 0 ? undefined : () => new FilteredList(context, field.plan, row).count();
+    return associationConnection(context, { from, type: field.listOf(from).association }, args, count);
+  }
   // A cached part must note what it reads, and so must a plan.
-  const made = context.unfiltered.isInPart || context.plans !== null ? null : row.field.connections;
-  const connection = made?.get(row.from) ?? twoWayConnection(new FilteredList(context, row.field.plan, row), args);
-  made?.set(row.from, connection);
+  const made = context.unfiltered.isInPart || context.plans !== null ? null : field.connections;
+  const connection = made?.get(from) ?? twoWayConnection(new FilteredList(context, field.plan, row), args);
+  made?.set(from, connection);
   return connection;
 }
 

@@ -43,7 +43,8 @@ export function functionCalls(known: KnownDefinitions, answered: ResolverMap): R
 
 /** What a function inside a commit returns. The log records the ids of `entities`, and a `value` as JSON. No function can return `other`. */
 export type FunctionResult =
-  | { readonly kind: 'true' }
+  /** A `Boolean` is true unless the function returns something falsy other than undefined, so that it need not return anything. */
+  | { readonly kind: 'boolean'; readonly isRequired: boolean }
   | { readonly kind: 'value'; readonly isRequired: boolean }
   | { readonly kind: 'other'; readonly isRequired: boolean }
   | {
@@ -65,7 +66,7 @@ export function resultOf(field: FieldDefinitionNode, known: KnownDefinitions, re
   });
   if (item.kind !== Kind.NAMED_TYPE) return other();
   const name = item.name.value;
-  if (name === 'Boolean' && !isList) return { kind: 'true' };
+  if (name === 'Boolean' && !isList) return { kind: 'boolean', isRequired };
   const types = (memberTypes(known.all).get(name) ?? [name]).filter((each) => {
     const object = known.object(each);
     return object !== undefined && directiveOf(object, 'entity') !== undefined;
@@ -127,9 +128,9 @@ function callOf(field: FieldDefinitionNode, known: KnownDefinitions, resolvers: 
     };
     const called = context.once(info, () => context.mutate(info, command, key));
     return andThen(called, ({ results }): unknown => {
-      if (result.kind === 'true') return true;
       const value = results[0]?.value;
-      if (result.kind === 'value' && value !== undefined)
+      if (result.kind === 'boolean' && value === undefined) return true;
+      if ((result.kind === 'value' || result.kind === 'boolean') && value !== undefined)
         return readResult(value, field, { known, declarations: context.declarations })(context.reader);
       // For stored data of 0.3.0: its recorded outcomes have no value.
       if (result.kind !== 'entities') {

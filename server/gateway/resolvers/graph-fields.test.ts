@@ -175,7 +175,7 @@ describe('queries', () => {
     const data = await gateway.data(query, { from: ada, one: ids[2], to: [ids[0], ids[2], ids[0], ada] });
     expect(data).toMatchObject({
       association: { type: 'friend', from: { id: ada }, to: { id: ids[2] }, version: '7' },
-      some: { totalCount: 4, edges: [{ node: { id: ids[2] } }], pageInfo: { hasNextPage: true } },
+      some: { totalCount: 2, edges: [{ node: { id: ids[2] } }], pageInfo: { hasNextPage: true } },
     });
     expect(
       await gateway.errors('query($id: ID!) { association(from: $id, type: "hates", to: $id) { type } }', { id: ada }),

@@ -9,7 +9,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { withClient } from '#server/graph/query/id-parameters.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
-import { conditionsOf, type Where } from '#server/graph/query/where.ts';
+import { conditionsOf, meansAll, type Where } from '#server/graph/query/where.ts';
 import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
@@ -43,25 +43,29 @@ export function matchingMutation(
   operationsFor: (entity: Match, set: TypedInput, declarations: Declarations) => readonly Operation[],
 ): Resolver {
   interface Input {
-    readonly where: Where;
+    readonly where?: Where | null;
+    readonly all?: boolean | null;
     readonly set?: TypedInput;
     readonly idempotencyKey?: string | null;
   }
   return (_, { input }: { readonly input: Input }, context, info) =>
     context.once(info, async (): Promise<Matches> => {
       const { declarations } = context;
-      const { set = {} } = input;
+      const [given, set] = [input.where ?? {}, input.set ?? {}];
       const { type } = declaredEntity(declarations, name);
-      refuseMissingVariables(info);
+      const variables = variablesInWhere(info) ?? given;
+      if (!input.all && Object.keys(given).length === 0) throw meansAll('where');
+      // What the document itself leaves empty, as in `some: {}`, is meant. A variable may have lost what was `undefined`.
+      const refusesAll = !input.all && /\{\}|""|null/.test(JSON.stringify(variables));
       const asked = filterableOf(context, info, { type, association: null });
       // The example also shows mistakes in the input if no entity is found.
       const perEntity = operationsFor({ id: 1 as EntityId, type, version: 0 as LogIndex }, set, declarations).length;
-      const intent = JSON.parse(JSON.stringify([mutation, input.where, set])) as JsonValue;
+      const intent = JSON.parse(JSON.stringify([mutation, given, set])) as JsonValue;
       const idempotencyKey = context.idempotencyKeyOf(info, input.idempotencyKey);
       for (let attempt = 1; ; attempt++) {
         const { value, index } = await context.readLatest(async (latest) => {
-          const where = await withCaller(input.where, latest);
-          const stated = conditionsOf(asked, where, sortForm, { isStrict: true });
+          const where = await withCaller(given, latest);
+          const stated = conditionsOf(asked, where, sortForm, { isStrict: true, refusesAll });
           // A step of a field with `@through` may name the client.
           const conditions = stated.some(dependsOnClient) ? withClient(stated, await personOfClient(latest)) : stated;
           return { conditions, found: await find(latest, { name, where, info }) };
@@ -80,17 +84,22 @@ export function matchingMutation(
     });
 }
 
-/** GraphQL leaves out what has a variable without a value. For a condition, that would widen the mutation to other entities. */
-function refuseMissingVariables({ fieldNodes, variableValues }: FieldInfo): void {
+/**
+ * The values of the variables in `where`, or null if the whole input is a variable. Throws if one has no value: GraphQL leaves such a
+ * condition out, which would widen the mutation to other entities.
+ */
+function variablesInWhere({ fieldNodes, variableValues: { coerced } }: FieldInfo): readonly unknown[] | null {
   const input = fieldNodes[0]?.arguments?.find(({ name }) => name.value === 'input')?.value;
   const where = input?.kind === Kind.OBJECT ? input.fields.find(({ name }) => name.value === 'where') : undefined;
-  if (where === undefined) return;
+  if (where === undefined) return null;
+  const values: unknown[] = [];
   visit(where, {
     [Kind.VARIABLE]: ({ name: { value: name } }) => {
-      if (Object.hasOwn(variableValues.coerced, name)) return;
+      if (Object.hasOwn(coerced, name)) return void values.push(coerced[name]);
       throw new GraphError('BAD_INPUT', `the variable $${name} in where has no value, so nothing was changed`);
     },
   });
+  return values;
 }
 
 /** The result of the first attempt, which has changed the entities so that they no longer meet the conditions. Otherwise nothing was changed. */

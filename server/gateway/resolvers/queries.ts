@@ -20,14 +20,8 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import {
-  allOfType,
-  associationConnection,
-  readableOfEdge,
-  twoWayConnection,
-  type Connection,
-  type Edge,
-} from './connections.ts';
+import { allOfType, readableOfEdge, twoWayConnection, type Connection, type Edge } from './connections.ts';
+import { associationList } from './filtered-list.ts';
 import { mutationOutcome } from './mutations.ts';
 import { withTraits, type FieldResolvers, type ResolverMap } from './resolver.ts';
 
@@ -58,11 +52,11 @@ export const queryResolvers: ResolverMap = {
       const from = idOfType(args.from, fromType, 'from', declarations);
       return reader.association(from, type, idOfType(args.to, toType, 'to', declarations));
     },
-    associations: (_, args: QueryAssociationsArgs, context) => {
+    associations: (_, args: QueryAssociationsArgs, context, info) => {
       const { declarations } = context;
       const { type, fromType, toType } = declaredAssociation(declarations, args.type);
       const from = idOfType(args.from, fromType, 'from', declarations);
-      if (!args.to) return associationConnection(context, { from, type }, args);
+      if (!args.to) return associationList(type)({ id: from }, args, context, info);
       const ids = new Set(boundedList(args.to, 'to').map((id) => idOfType(id, toType, 'to', declarations)));
       return chosenAssociations(context, { from, type, ids: [...ids] }, args);
     },
@@ -134,7 +128,7 @@ function chosenAssociations(
       compare: comparePositions,
       forwards: inOrder(comparePositions),
       backwards: inOrder(orderOfPage({ isOldestFirst: true })),
-      count: () => reader.count(from, type),
+      count: () => andThen(inOrder(comparePositions)(ids.length, null), ({ edges }) => edges.length),
     },
     args,
   );

@@ -23,7 +23,7 @@ import {
   type IndexForm,
 } from './property-indexes.ts';
 import { textOrder } from './sorted-text.ts';
-import { propertyName, shownProperties, storedValue } from '../schema-names.ts';
+import { associationName, propertyName, shownProperties, storedValue } from '../schema-names.ts';
 
 /** The conditions of a client, by the names of properties, associations and operators. */
 export type Where = Readonly<Record<string, unknown>>;
@@ -148,6 +148,8 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
 interface WhereOptions {
   /** A part that states no condition is refused. In a query it asks for nothing, like an empty field of a form. */
   readonly isStrict?: boolean;
+  /** An empty part that is a condition is refused too, if it widens the result: `author: {}`, `some: {}` or `startsWith: ""`. */
+  readonly refusesAll?: boolean;
   /** The conditions of a rule may have more steps, and those on texts also have their `former` form. */
   readonly isRule?: boolean;
 }
@@ -159,16 +161,26 @@ export function conditionsOf(asked: Filterable, where: Where, formOf: FormOf, op
   throw new GraphError('BAD_INPUT', `where takes at most ${conditionsMax} conditions, not ${count}`);
 }
 
+/** The refusal of a mutation of many entities, a part of whose conditions is empty. */
+export function meansAll(name: string): GraphError {
+  const message = `${name} is empty and would match all entities, so nothing was changed: give it a value, or add all: true to the input`;
+  return new GraphError('BAD_INPUT', message, { field: 'where', reason: 'EMPTY_CONDITION' });
+}
+
 class WhereReader {
   readonly #formOf: FormOf;
   readonly #isStrict: boolean;
   readonly #isRule: boolean;
+  readonly #refusesAll: boolean;
   #objects = 0;
+  /** Whether the present part is within an odd number of `not` and `none`. */
+  #isNegated = false;
 
-  constructor(formOf: FormOf, { isStrict = false, isRule = false }: WhereOptions) {
+  constructor(formOf: FormOf, { isStrict = false, isRule = false, refusesAll = false }: WhereOptions) {
     this.#formOf = formOf;
     this.#isStrict = isStrict;
     this.#isRule = isRule;
+    this.#refusesAll = refusesAll;
   }
 
   /** `steps`: how many associations away the entities are. */
@@ -191,7 +203,7 @@ class WhereReader {
       case 'or':
         return isAbsent(filter) ? [] : [{ kind: 'any', of: each() }];
       case 'not':
-        return each().flatMap(not);
+        return this.#negated(each).flatMap(not);
       case 'id':
         return isAbsent(filter) ? [] : this.#ofId(filter as Where, meaning.idOf);
       case 'association':
@@ -201,7 +213,20 @@ class WhereReader {
     }
   }
 
+  #negated<Result>(read: () => Result): Result {
+    this.#isNegated = !this.#isNegated;
+    const result = read();
+    this.#isNegated = !this.#isNegated;
+    return result;
+  }
+
+  /** Call it for an empty part, with the entities that meet it. */
+  #checkEmpty(name: string, matches: 'all' | 'none'): void {
+    if (this.#refusesAll && this.#isNegated === (matches === 'none')) throw meansAll(`${name} in where`);
+  }
+
   #ofId(filter: Where, idOf: (id: string) => EntityId): Conditions {
+    if (filter['eq'] === null || filter['in'] === null) this.#checkEmpty('id', 'none');
     if (typeof filter['isMe'] !== 'boolean') return withIsMe(filter, (each) => idsIn(each, idOf));
     return [...(filter['isMe'] ? [isClient] : not([isClient])), ...idsIn(filter, idOf)];
   }
@@ -219,6 +244,8 @@ class WhereReader {
     return membersOf(filter).flatMap(([operator, value]) => {
       if (operator === 'eq' || operator === 'in')
         return { kind: 'value', ...sameValues(property, operator, value), ...indexOf(found, valueForm(property)) };
+      if (value === '' && (operator === 'startsWith' || isWholeTextOperator(operator)))
+        this.#checkEmpty(operator, 'all');
       const conditionsOn = (form: IndexForm): readonly IndexCondition[] =>
         rangesOf(property, { operator, value, form }).map((range) => ({
           kind: 'value',
@@ -243,6 +270,8 @@ class WhereReader {
     this.#checkSteps(steps);
     const some = (where: Conditions): Conditions => [associated(declaration, inverse, where)];
     const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
+    if (declaration.single && filter && membersOf(filter).length === 0)
+      this.#checkEmpty(associationName(declaration), 'all');
     if (declaration.single) return filter === null ? not(some([])) : some(conditions(filter));
     return this.#ofList(filter ?? {}, conditions, some);
   }
@@ -279,9 +308,13 @@ class WhereReader {
   ): Conditions {
     return membersOf(filter).flatMap(([quantifier, where]) => {
       if (isAbsent(where)) return this.#stated(quantifier, []);
-      const inner = conditions(where as Where);
-      if (quantifier === 'some') return some(inner);
-      if (quantifier === 'none') return not(some(inner));
+      const read = (): Conditions => {
+        if (membersOf(where as Where).length === 0) this.#checkEmpty(quantifier, 'all');
+        return conditions(where as Where);
+      };
+      if (quantifier === 'some') return some(read());
+      if (quantifier === 'none') return not(some(this.#negated(read)));
+      const inner = read();
       // Every one meets them: there is none that does not.
       return inner.length === 0 ? this.#stated(quantifier, []) : not(some(not(inner)));
     });

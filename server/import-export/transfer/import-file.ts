@@ -1,5 +1,6 @@
 import { builtInName } from '#server/declarations/later-files.ts';
-import { connect, GraphError, type Client } from '#server/client/client.ts';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { CheckedGraph, DryRun } from './import-records.ts';
@@ -176,7 +177,7 @@ export async function tryImport(options: FileImportOptions): Promise<DryRun> {
 async function kindsToTry(options: EdgeImportOptions): Promise<ImportKinds> {
   if (options.urls.length === 0) return friends;
   try {
-    return await kindsOf(connect(options.urls, dryRunTimeouts), options);
+    return await kindsOf(connectCommand(options.urls, dryRunTimeouts), options);
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (isOfOwnType(options))

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Client, connect } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
+import { connectCommand } from '#server/client/command-token.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 const waitedMsMin = 2_000;
@@ -21,7 +22,7 @@ export function noteWaiting(reason: string, waitedMs: number): void {
 
 /** A client for commands that go on when nodes answer again. */
 export function retryingClient(urls: readonly string[], deadlineMs = 120_000): Client {
-  return connect(urls, { timeoutMs: 30_000, patienceMs: deadlineMs, onRetry: noteWaiting });
+  return connectCommand(urls, { timeoutMs: 30_000, patienceMs: deadlineMs, onRetry: noteWaiting });
 }
 
 const pollMs = 25;

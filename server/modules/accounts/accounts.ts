@@ -234,9 +234,11 @@ export class Accounts implements ModuleService {
     await this.links.confirm({ ...caller, session }, person, code);
   }
 
-  /** The account of the caller. Null if they have no session. */
-  async ownState({ session }: Caller): Promise<AccountState | null> {
-    return session && this.stateOf(await this.sessions.confirm(session));
+  /** The account of the caller. Null if they have none. */
+  async ownState({ session, subject }: Pick<Caller, 'session' | 'subject'>): Promise<AccountState | null> {
+    if (session !== null) return this.stateOf(await this.sessions.confirm(session));
+    // Tests and jobs act as a person without a session.
+    return subject === null ? null : this.stateOf(await this.#people.named(subject));
   }
 
   /** Null if the person has no account. */

@@ -111,14 +111,19 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
 }
 
 const ownQueries: FieldResolvers = {
-  myEmail: (_, _args, context, info) =>
-    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.email ?? null),
-  myAccountHasPassword: (_, _args, context, info) =>
-    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.hasPassword ?? null),
-  myOpenIdProviders: (_, _args, context, info) =>
-    context.once(info, async () => (await accountsOf(context).ownState(callerOf(context)))?.providers ?? null),
+  myEmail: ofOwnAccount('email'),
+  myAccountHasPassword: ofOwnAccount('hasPassword'),
+  myOpenIdProviders: ofOwnAccount('providers'),
   openIdProviders: (_, _args, context) => context.moduleService(Accounts)?.providers ?? [],
 };
+
+function ofOwnAccount(member: 'email' | 'hasPassword' | 'providers'): Resolver {
+  return (_, _args, context, info) =>
+    context.once(info, async () => {
+      const { actor, session = null } = context.request;
+      return (await accountsOf(context).ownState({ session, subject: actor?.subject ?? null }))?.[member] ?? null;
+    });
+}
 
 const operatorQueries: FieldResolvers = {
   rolesOfAccounts: (_, args: PeopleIds, context) =>

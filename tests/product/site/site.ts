@@ -307,10 +307,11 @@ export class Site {
     };
   }
 
-  #execute({ actor }: Sender, { query, variables }: Request): Promise<GraphResult> {
+  #execute({ actor, token }: Sender, { query, variables }: Request): Promise<GraphResult> {
     const graph = this.#host?.graph;
     if (graph === undefined) throw new Error('no graph was started with start()');
-    return graph.execute(query, variables, actor === 'operator' ? {} : { subject: actor.handle });
+    if (actor === 'operator') return graph.execute(query, variables);
+    return graph.execute(query, variables, { subject: actor.handle ?? (token === 'as:nobody' ? 'nobody' : null) });
   }
 
   /** The position of the leader, once all nodes are ready. */

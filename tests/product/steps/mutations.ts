@@ -110,7 +110,8 @@ export const mutationSteps = {
       const values = act === 'delete' ? {} : withLongText({ [name]: drawValue(draws, { name, ...declared }) });
       const changes = matches.map(({ tag }): Change => ({ act, type, tag, values, links: [] }));
       const outcome = write(run.graph, actor, changes);
-      const input = { where: filterOf(where), ...(act === 'update' ? { set: values } : {}) };
+      // The drawn conditions may have empty parts, which need `all`.
+      const input = { where: filterOf(where), all: true, ...(act === 'update' ? { set: values } : {}) };
       const request = mutationRequest({ name: `${act}${plural(type)}`, input }, '{ count }');
       await run.mutate(draws, client, outcome, { request, result: () => ({ count: matches.length }) });
     },
@@ -119,7 +120,9 @@ export const mutationSteps = {
     weight: 0.3,
     async play(run, draws) {
       const query = 'mutation ($value: Int) { it: deleteTools(input: { where: { size: { eq: $value } } }) { count } }';
-      await run.mutate(draws, run.operator, { after: run.graph, faults: ['BAD_INPUT'] }, { request: { query } });
+      const emptied = mutationRequest({ name: 'deleteTools', input: { where: {} } }, '{ count }');
+      for (const request of [{ query }, emptied])
+        await run.mutate(draws, run.operator, { after: run.graph, faults: ['BAD_INPUT'] }, { request });
     },
   },
   'a friendship': {
