@@ -739,7 +739,7 @@ export type Declared = {
   readonly entityTypes: ReadonlyArray<DeclaredEntityType>;
   /** For operators: the last 200 lines that functions have logged at the reachable nodes, the latest first. A node forgets them when it stops. */
   readonly functionLog: Maybe<ReadonlyArray<FunctionLogLine>>;
-  /** Whether only operators read the properties that the schema does not declare, as in a strict app. */
+  /** Whether only operators read the properties that the schema does not declare, as in an app with rules. */
   readonly hidesUndeclared: Scalars['Boolean']['output'];
   /** The entity type of jobs. Null if the app has no functions. */
   readonly jobType: Maybe<Scalars['String']['output']>;

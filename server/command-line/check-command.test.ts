@@ -17,15 +17,13 @@ test('a type without @entity is named, unless it declares the properties of an a
   expect(text.match(/.* has no effect.*/g)).toEqual([expect.stringMatching(/types\.graphql:5: Photo has no effect/)]);
 });
 
-test('a warning and the summary name the triggers that run for a change', async () => {
+test('a refusal and the summary name the triggers that run for a change', async () => {
   const app = testFolder();
   const schema = join(app, 'instaface.graphql');
-  writeFileSync(
-    schema,
-    withPeople(`
+  const types = withPeople(`
     type Team @entity @access(read: ["signedIn"]) { players: [Person!]! }
-    type Note @entity @access(read: ["author", "team.players"], create: ["author"]) { team: Team! author: Person! }`),
-  );
+    type Note @entity @access(read: ["author", "team.players"], create: ["author"]) { team: Team! author: Person! }`);
+  writeFileSync(schema, types);
   const textWith = async (wanted: string): Promise<string> => {
     writeFileSync(
       join(app, 'instaface.functions.mjs'),
@@ -33,10 +31,11 @@ test('a warning and the summary name the triggers that run for a change', async 
     );
     return (await checkCommand({ flags: { schema, social: '0' }, data: null, urls: null, json: false })).text;
   };
-  expect(await textWith('create')).toMatch(
-    /create Note \(team\)\*.*may create Note in any Team.*The trigger of Note may refuse this change\n/s,
-  );
+  const refusal = await textWith('create');
+  expect(refusal).toMatch(/may create Note in any Team.*The trigger of Note may refuse this change\n/s);
   expect(await textWith('delete')).not.toContain('may refuse');
+  writeFileSync(schema, types.replace('team: Team!', `$& ${/@intended\(.*?\]\)/.exec(refusal)?.[0]}`));
+  expect(await textWith('create')).toContain('create Note (team)*');
 });
 
 test('the findings come last, and the tables only on request', async () => {

@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withEscalations } from '#server/checks/escalations/check-escalations.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
@@ -14,6 +14,7 @@ import { describeFinding, refuses } from '#server/checks/comparison/schema-findi
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { triggeredBy, type TriggerOf } from '#server/checks/escalations/triggers.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
 import { terminalColumns } from './fitted-table.ts';
@@ -53,7 +54,9 @@ export async function checkCommand(
   const schema = ownSchemaOf({ flags: command.flags, env: process.env });
   const read = await orErrors(async () => {
     const found = withEscalations(readNodeSchema(schema));
-    return { ...found, triggerOf: await checkFunctions(schema, found) };
+    const triggerOf = await checkFunctions(schema, found);
+    const errors = found.refusals.map((refusal) => withTriggers(refusal, { ...found, triggerOf }));
+    return errors.length > 0 ? { errors } : { ...found, triggerOf };
   });
   if ('errors' in read) {
     const { errors } = read;
@@ -64,11 +67,10 @@ export async function checkCommand(
     return { text, usable: false };
   }
   const { declarations, typeDefs, functionFields } = read;
-  const warnings = [...read.warnings.map((warning) => withTriggers(warning, read)), ...staleDocumentsOf(schema, read)];
+  const warnings = [...read.warnings, ...staleDocumentsOf(schema, read)];
   const { errors, findings } = await compareWithData(read, command);
   const usable = errors.length === 0;
-  // The rules of jobs do not make an app one with rules.
-  const exposure = declarations.rules?.subject || declarations.rules?.isStrict ? exposureOf(read) : null;
+  const exposure = isClosed(declarations.rules) ? exposureOf(read) : null;
   if (json)
     return {
       text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(declarations), exposure }),
@@ -110,14 +112,14 @@ export async function checkCommand(
   return { text: lines.flat().join('\n'), usable: true };
 }
 
-/** Adds to the warning of a change which triggers run for it. */
+/** Adds to the refusal of a change which triggers run for it. */
 function withTriggers(
-  warning: string,
+  refusal: string,
   { declarations, escalations, triggerOf }: ReturnType<typeof withEscalations> & { readonly triggerOf: TriggerOf },
 ): string {
-  const [, { change } = {}] = escalations.entries().find(([message]) => warning.endsWith(message)) ?? [];
+  const [, { change } = {}] = escalations.entries().find(([message]) => refusal.endsWith(message)) ?? [];
   const types = change ? triggeredBy(change, triggerOf).map((type) => entityTypeName(declarations, type)) : [];
-  return types.length === 0 ? warning : `${warning}. The trigger of ${types.join(' or ')} may refuse this change`;
+  return types.length === 0 ? refusal : `${refusal}. The trigger of ${types.join(' or ')} may refuse this change`;
 }
 
 /** What the schema means for the stored data. With `errors`, no node may start with it. */

@@ -10,7 +10,7 @@ test('a schema without rules has no table', () => {
 
 test('the table names everybody who may do something, as the schema calls them', () => {
   const types = `
-    extend type User @subject @access(write: ["self"]) @access(field: "friends", add: ["self"], remove: ["self", "target"])
+    extend type User @subject @access(read: ["everybody"], write: ["self"]) @access(field: "friends", add: ["self"], remove: ["self", "target"])
     extend type Status @access(read: [], write: ["author"])
   `;
   expect(describeRules(readNodeSchema(own, types), 120)).toEqual([
@@ -28,7 +28,7 @@ test('the table names everybody who may do something, as the schema calls them',
 
 test('conditions and denials have lines of their own, and properties and lists their own tables', () => {
   const types = `
-    type Person @entity(key: "login") @subject {
+    type Person @entity(key: "login") @subject @access(read: ["everybody"], write: ["everybody"]) {
       login: String!
       role: String @access(write: [])
       foeCount: Int @computed(count: "foes", includeHidden: true) @access(read: ["self"])
@@ -42,8 +42,8 @@ test('conditions and denials have lines of their own, and properties and lists t
   const lines = describeRules(readNodeSchema({ ...own, social: false }, types), 120);
   expect(lines.slice(3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
     'type | read | create | update | delete',
-    'Person | everybody | every Person | every Person | every Person',
-    'Note | by | every Person | every Person | every Person',
+    'Person | everybody | everybody | everybody | everybody',
+    'Note | by | nobody | nobody | nobody',
     'everybody where {open: {eq: true}}',
     'but not by.foes',
     '',
@@ -64,12 +64,12 @@ test('every function has a row, with the denials of all changes', () => {
   const types = `
     extend type User @subject { isBanned: Boolean @index }
     extend type Query { weather: String @async @visitors }
-    extend type Mutation @deny(caller: { isBanned: { eq: true } }) { expel: Boolean }`;
+    extend type Mutation @deny(caller: { isBanned: { eq: true } }) { expel: Boolean @access(call: ["everybody"]) }`;
   const lines = describeRules(readNodeSchema({ ...own, functions: '' }, types), 120);
   expect(lines.slice(-3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
-    'Query.weather | everybody',
     'Mutation.expel | everybody who may write',
     'but not everybody if the caller has {isBanned: {eq: true}}',
+    'Query.weather | everybody',
   ]);
 });
 

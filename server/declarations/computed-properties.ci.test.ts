@@ -14,6 +14,8 @@ const others = `
   }
   type Usage { hours: Float! }
   extend type User { age: Int }`;
+const open = '@access(read: ["everybody"])';
+
 const toolWith = (fields: string, more = ''): string =>
   `type Tool @entity(key: "name") { ${lists} ${fields} } ${others} ${more}`;
 
@@ -185,7 +187,7 @@ test('a computed property with a rule is null for others, and no condition tells
     schemaWith(
       toolWith(
         'rating: Float @computed(avg: "reviews.stars") @index @access(read: ["users"])',
-        'extend type User @subject',
+        `extend type User @subject ${open} extend type Tool ${open}`,
       ),
     ),
   );
@@ -252,7 +254,7 @@ describe('declarations', () => {
   test.each(['@access(read: [])', '@access(field: "stars", read: [])'])(
     'a number about reviews with %s must be declared to include them',
     (rule) => {
-      const hidden = `extend type Review ${rule}`;
+      const hidden = `extend type Tool ${open} extend type Review ${rule}`;
       expect(() => schemaWith(toolWith('n: Float @computed(avg: "reviews.stars")', hidden))).toThrow(
         'state includeHidden: true',
       );
@@ -266,7 +268,8 @@ describe('declarations', () => {
     ['extend type Review @access(field: "stars", read: [])', '{ stars: { gt: 3 } }'],
     ['type Flag @entity @access(read: []) { name: String } extend type Review { flag: Flag }', '{ flag: null }'],
   ])('with %s, a count of those with %s must be declared to include hidden ones', (hidden, where) => {
-    const counting = (more: string) => () => schemaWith(toolWith(`n: Int @computed(count: "reviews"${more})`, hidden));
+    const rules = `extend type Tool ${open} extend type Review ${open} ${hidden}`;
+    const counting = (more: string) => () => schemaWith(toolWith(`n: Int @computed(count: "reviews"${more})`, rules));
     expect(counting('')).not.toThrow();
     expect(counting(`, where: ${where}`)).toThrow('state includeHidden: true');
     expect(counting(`, where: ${where}, includeHidden: true`)).not.toThrow();

@@ -2,7 +2,7 @@
 // place that its definition allows. It takes effect if the declarations differ from those without it.
 import { Kind } from 'graphql';
 import { describe, expect, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { switchesStatedIn } from '#server/config/stated-switches.ts';
 import { schemaWith, TestGateway } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
@@ -90,13 +90,13 @@ const places: Readonly<Record<string, readonly (readonly [sdl: string, effective
 
 function read(sdl: string) {
   try {
-    const { declarations, warnings } = withEscalations(
+    const { declarations, warnings } = withAllFindings(
       readNodeSchema({ social: false, functions: '' }, `${box}\n${sdl}`),
     );
     const model = JSON.stringify({ ...declarations, ...switchesStatedIn([sdl]), modules: null }, (_, value: unknown) =>
       value instanceof Map || value instanceof Set ? [...value] : value,
     );
-    // These are about directives that are missing. `rule-warnings.ci.test.ts` tests them.
+    // These are about directives that are missing. `check-rules.ci.test.ts` tests them.
     return { model, reports: warnings.filter((text) => !/no rule says|visitors can list/.test(text)) };
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
@@ -134,6 +134,14 @@ describe.each(Object.entries(places))('%s', (location, all) => {
 test.each([
   ['extend type Box { x: Int @access(field: "name", read: []) }', 'field of @access has no effect'],
   ['extend type Box { x: String @search(posts: "true") }', 'posts of @search has no effect'],
+  ['type Receipt { iban: String @unique }', '@unique has no effect'],
+  ['extend type Mutation { post(to: Audience = "OWN"): Boolean } enum Audience { OWN }', 'invalid default'],
+])('%s is refused', (sdl, error) => {
+  const { model, reports } = read(sdl);
+  expect([model, reports[0]]).toEqual([null, expect.stringMatching(new RegExp(`^schema:2: .*${error}`))]);
+});
+
+test.each([
   ['directive @auth on OBJECT', 'a directive that the app defines has no effect'],
   ['extend interface Entity { x: Int @index }', '@index has no effect'],
   [
@@ -154,11 +162,11 @@ test.each([
 
 test('a grant at one type of an interface gives no right at the others', async () => {
   const gateway = new TestGateway(
-    schemaWith(`extend type User @subject
+    schemaWith(`extend type User @subject @access(read: ["everybody"])
       interface Space { members: [User!]! @association(type: "members", inverse: "memberof") }
-      type Channel implements Space @entity @access(field: "members", add: ["target"])
-      type Club implements Space @entity { members: [User!]! @access(add: ["members"]) }
-      type Vault implements Space @entity @access(write: [])`),
+      type Channel implements Space @entity @access(read: ["everybody"]) @access(field: "members", add: ["target"])
+      type Club implements Space @entity @access(read: ["everybody"]) { members: [User!]! @access(add: ["members"]) }
+      type Vault implements Space @entity @access(read: ["everybody"]) @access(write: [])`),
   );
   const { batch } = await gateway.data(`mutation { batch(input: { operations: [
     { createUser: { handle: "ada", name: "Ada" } }, { createChannel: {} }, { createClub: {} }, { createVault: {} }] }) { ids } }`);

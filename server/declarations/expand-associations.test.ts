@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { schemaWith, TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
 import { mysqlNameCharactersMax } from '#server/graph/limits.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
-const read = (text: string) => withEscalations(readNodeSchema({ social: false, functions: '' }, text));
+const read = (text: string) => withAllFindings(readNodeSchema({ social: false, functions: '' }, text));
 
 /** Each association type as `stored name ⇄ stored inverse`, with its name in the schema in front if that differs. */
 function namesIn(text: string): readonly string[] {
@@ -106,7 +106,9 @@ describe('stored names', () => {
 });
 
 test('two fields without `of` are two associations', () => {
-  expect(namesIn(notes('author: Person', 'notes: [Note!]!'))).toContain('Person.notes ⇄ Person.notes.inverse');
+  expect(namesIn(notes('author: Person', 'notes: [Note!]! @association'))).toContain(
+    'Person.notes ⇄ Person.notes.inverse',
+  );
 });
 
 test('paths, results and inputs of functions are no associations', () => {
@@ -202,16 +204,16 @@ test('`@was` at a field with `of` changes no stored name, and says so', () => {
   expect(read(text).warnings).toEqual([expect.stringMatching(/^schema:2: @was has no effect/)]);
 });
 
-test('a list that may lack its `of` is reported, unless a directive shows that it is meant', () => {
+test('a list that may lack its `of` is refused, unless a directive shows that it is meant', () => {
   const warningsOf = (ofNote: string, ofPerson: string) => read(notes(ofNote, ofPerson)).warnings;
-  expect(warningsOf('author: Person!', 'notes: [Note!]!')).toEqual([
-    expect.stringMatching(/^schema:2: Person.notes is a list of its own, .* Note.author: .*\(of: "author"\); to keep/),
-  ]);
+  expect(() => warningsOf('author: Person!', 'notes: [Note!]!')).toThrow(
+    /^schema:2: Person.notes is a list of its own, .* Note.author: .*\(of: "author"\); to keep/,
+  );
   expect(warningsOf('author: Person!', 'notes: [Note!]! @association')).toEqual([]);
   expect(warningsOf('author: Person!', `${back} saved: [Note!]!`)).toEqual([]);
   expect(warningsOf('fans: [Person!]!', 'saved: [Note!]!')).toEqual([]);
-  expect(warningsOf('', 'blocked: [Person!]! @access(add: []) blockedBy: [Person!]!')).toContainEqual(
-    expect.stringContaining('Person.blockedBy is a list of its own, which does not change with Person.blocked'),
+  expect(() => warningsOf('', 'blocked: [Person!]! @access(add: []) blockedBy: [Person!]!')).toThrow(
+    'Person.blockedBy is a list of its own, which does not change with Person.blocked',
   );
 });
 
@@ -234,8 +236,8 @@ test('a one-to-one association of a built-in type is read from both ends, and na
 
 test('a rule for reading holds at an other end that is declared for a path', async () => {
   const gateway = new TestGateway(
-    schemaWith(`extend type User @subject { shuns: [User!]! @access(read: ["self"]) shunnedBy: [User!]! @association(of: "shuns") }
-      type Note @entity @deny(read: ["author.shunnedBy"]) { author: User! }`),
+    schemaWith(`extend type User @subject @access(read: ["everybody"]) { shuns: [User!]! @access(read: ["self"]) shunnedBy: [User!]! @association(of: "shuns") }
+      type Note @entity @access(read: ["everybody"]) @deny(read: ["author.shunnedBy"]) { author: User! }`),
   );
   await gateway.data(`mutation { batch(input: { operations: [{ createUser: { handle: "ada", name: "Ada" } },
     { createUser: { handle: "bob", name: "Bob", shuns: ["#0"] } }, { createNote: { author: "#0" } }] }) { ids } }`);

@@ -38,7 +38,7 @@ export function expandAssociations(
     listener.onError(entity.name.value, new GraphQLError(message, { nodes: field }));
   for (const end of ends) checkArguments(end, report);
   const named = namedEnds(ends, report);
-  warnOfForgottenPairs(ends, named, listener);
+  refuseForgottenPairs(ends, named, report);
   const expanded = new Map<string, FieldDefinitionNode>();
   const inInterfaces = new Map<FieldDefinitionNode, ConstDirectiveNode>();
   // The types of an interface share one node of the directive, by which `declaringInterface` finds the interface.
@@ -100,10 +100,10 @@ function checkArguments(end: End, report: Report): void {
 }
 
 /**
- * A list that lacks its `of` is valid, and stays empty. A denial through it would deny nothing. So a list without any
- * directive is reported if its other end could be a single field, or a list with rules.
+ * A list that lacks its `of` would stay empty, and a denial through it would deny nothing. So a list without any
+ * directive is refused if its other end could be a single field, or a list with rules.
  */
-function warnOfForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>, listener: ExpansionListener): void {
+function refuseForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>, report: Report): void {
   const paired = new Set([...named.values()].map(pathOf));
   const alone = ends.filter((end) => !end.isLong && end.of === null && !paired.has(pathOf(end)));
   const lists = alone.filter(({ field }) => itemOf(field.type) !== null && !field.directives?.length);
@@ -117,8 +117,8 @@ function warnOfForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>
     const others = listText([...new Set(back.map(pathOf))]);
     const advice = [...new Set(back.map(({ field }) => `@association(of: "${field.name.value}")`))].join(' or ');
     if (back.length > 0)
-      listener.onWarning(
-        list.field.name,
+      report(
+        list,
         `${path} is a list of its own, which does not change with ${others}: for the other end, state ${advice}; to keep it so, state @association`,
       );
   }

@@ -1,6 +1,6 @@
 import type { DocumentNode, NameNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { recipes } from './recipes.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf } from './type-nodes.ts';
@@ -29,19 +29,22 @@ export function functionFieldsIn({ definitions }: DocumentNode, calls: readonly 
   );
 }
 
-/** A strict schema closes everything else that has no rule. `@visitors` says that a function is for everybody. */
-export function warnOfOpenFunctions(
+/** A function may bypass the rules, so each must name its callers. `@visitors` says that it is for everybody. */
+export function refuseOpenFunctions(
   fields: readonly FunctionField[],
   { rules }: Declarations,
   errors: SchemaErrors,
 ): void {
-  if (!rules?.isStrict) return;
+  if (!isClosed(rules)) return;
+  const people = rules?.subject
+    ? '@access(call: ["signedIn"]) for all people'
+    : '@access(call: ["everybody"]) for all who may write';
   for (const { action, name, isForVisitors } of fields) {
-    const rule = rules.actions?.get(action);
+    const rule = rules?.actions?.get(action);
     if (!isForVisitors && !rule?.grants && !rule?.openedBy)
-      errors.warn(
+      errors.add(
         name,
-        `no rule says who may call ${name.value}, so everybody who may write can: see ${recipes.functions}`,
+        `no rule says who may call ${name.value}: add ${people}, or @access(call: []) for only operators and jobs`,
       );
   }
 }

@@ -8,9 +8,6 @@ import {
   GraphQLError,
   introspectionTypes,
   isEnumType,
-  isInputType,
-  validateInputLiteral,
-  typeFromAST,
   isTypeDefinitionNode,
 } from 'graphql';
 import { Kind, specifiedDirectives, specifiedScalarTypes, validateSchema, coerceInputLiteral, visit } from 'graphql';
@@ -24,7 +21,7 @@ import { SDLValidationContext, type SDLValidationRule } from 'graphql/validation
 import { propertyKinds } from '#server/graph/declarations.ts';
 import { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, locationOf } from './type-nodes.ts';
-import { inputMessage, valueText } from './input-values.ts';
+import { valueText } from './input-values.ts';
 
 /** `broken`: types whose definitions could not be parsed, so that references to them are no further errors. `scalars`: those of modules. */
 export function sdlErrors(
@@ -75,44 +72,23 @@ function adviceOnDirective(directive: string, { definitions }: DocumentNode): st
 
 /**
  * Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil.
- * Returns the schema without invalid defaults and `@deprecated(reason: null)`. graphql-js refuses both, but released apps may have them.
- * `late` gets a warning for each such default.
+ * Returns the schema without `@deprecated(reason: null)`, which graphql-js refuses.
  */
-export function checkedTypes(written: DocumentNode, late: SchemaErrors): DocumentNode {
+export function checkedTypes(written: DocumentNode): DocumentNode {
   const errors = new SchemaErrors();
   const typeDefs = visit(written, { Directive: (node) => (isIdleDeprecation(node) ? null : undefined) });
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
   const found = [...validateSchema(schema), ...wrongArguments(typeDefs, schema)];
   for (const error of found)
-    if (!invalidDefault.test(error.message) && !deprecatedInOneType.test(error.message))
-      errors.addError(error, adviceOnField(error, typeDefs));
+    if (!deprecatedInOneType.test(error.message)) errors.addError(error, adviceOnField(error, typeDefs));
   errors.end();
-  return found.some(({ message }) => invalidDefault.test(message))
-    ? withoutInvalidDefaults(typeDefs, schema, late)
-    : typeDefs;
+  return typeDefs;
 }
 
-const invalidDefault = /^\S+ has invalid default value/;
 const deprecatedInOneType = /^Interface field \S+ is not deprecated, so /;
 
 function isIdleDeprecation({ name, arguments: given = [] }: DirectiveNode): boolean {
   return name.value === 'deprecated' && given.some(({ value }) => value.kind === Kind.NULL);
-}
-
-function withoutInvalidDefaults(typeDefs: DocumentNode, schema: GraphQLSchema, late: SchemaErrors): DocumentNode {
-  return visit(typeDefs, {
-    InputValueDefinition({ defaultValue, ...node }) {
-      const type = typeFromAST(schema, node.type);
-      const errors: GraphQLError[] = [];
-      if (defaultValue && isInputType(type)) validateInputLiteral(defaultValue, type, (error) => errors.push(error));
-      if (errors[0] === undefined) return undefined;
-      late.warn(
-        node,
-        `the default of ${node.name.value} has no effect, since it is invalid. ${inputMessage(errors[0])}`,
-      );
-      return node;
-    },
-  });
 }
 
 /** If a field has another type than in its interface, the nodes of the error are these two types. */

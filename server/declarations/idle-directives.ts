@@ -1,7 +1,4 @@
-/**
- * Finds the directives of an app that stand where they have no effect. They are warnings and not errors, because
- * earlier releases started with such schemas.
- */
+/** Finds the directives of an app that stand where they have no effect. Those on which data or its secrecy would rely are errors. */
 import { isTypeDefinitionNode, Kind, print, TokenKind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, InputObjectTypeDefinitionNode } from 'graphql';
 import type { InterfaceTypeDefinitionNode, ObjectTypeDefinitionNode, Source, TypeDefinitionNode } from 'graphql';
@@ -21,6 +18,9 @@ const places = {
   other: ['neither a property nor an association of an @entity type', ''],
 } as const;
 
+/** Without these, nothing leaks, and nothing wrong is stored. */
+const harmless: ReadonlySet<string> = new Set(['index', 'search', 'was', 'intended']);
+
 interface IdleOptions {
   /** The files of the app. */
   readonly sources: ReadonlySet<Source | undefined>;
@@ -29,7 +29,7 @@ interface IdleOptions {
   readonly errors: SchemaErrors;
 }
 
-export function warnOfIdleDirectives(typeDefs: DocumentNode, options: IdleOptions): void {
+export function reportIdleDirectives(typeDefs: DocumentNode, options: IdleOptions): void {
   if (options.sources.size > 0) new IdleDirectives(typeDefs, options).check();
 }
 
@@ -70,7 +70,7 @@ class IdleDirectives {
         (field) => namedType(field.type).name.value === type.name.value && this.#isRead('was', object, field),
       );
     for (const directive of (type.values ?? []).flatMap((value) => this.#writtenAt(value)))
-      if (!this.#objects.some(isStored)) this.#warn(directive, `no property has the type ${type.name.value}`);
+      if (!this.#objects.some(isStored)) this.#report(directive, `no property has the type ${type.name.value}`);
   }
 
   #checkField(object: ObjectTypeDefinitionNode, field: FieldDefinitionNode): void {
@@ -81,12 +81,12 @@ class IdleDirectives {
       if (name === 'propertiesOf' || name === 'aggregateOf')
         errors.warn(directive, `@${name} only marks fields that Instaface adds: leave it out`);
       else if (!this.#isRead(name, object, field))
-        this.#warn(directive, `${path} is ${places[this.#placeOf(object, field)][0]}`);
+        this.#report(directive, `${path} is ${places[this.#placeOf(object, field)][0]}`);
       if ((directiveText(directive, 'field') ?? field.name.value) !== field.name.value)
-        errors.warn(directive, `field of @${name} has no effect at a field: the rule is about ${path}`);
+        errors.add(directive, `field of @${name} has no effect at a field: the rule is about ${path}`);
       for (const flag of this.#builtIn.get(name) ?? [])
         if ((directiveValue(directive, flag)?.kind ?? Kind.BOOLEAN) !== Kind.BOOLEAN)
-          errors.warn(directive, `${flag} of @${name} has no effect: it must be true or false`);
+          errors.add(directive, `${flag} of @${name} has no effect: it must be true or false`);
     }
   }
 
@@ -97,7 +97,7 @@ class IdleDirectives {
         const problem = isChecked
           ? inputConstraintProblem(argument, directive)
           : `no function answers ${type}.${name.value}`;
-        if (problem !== null) this.#warn(directive, problem);
+        if (problem !== null) this.#report(directive, problem);
       }
   }
 
@@ -121,7 +121,7 @@ class IdleDirectives {
     );
     for (const field of fields)
       for (const directive of this.#writtenAt(field)) {
-        if (members.length === 0) this.#warn(directive, `no type implements ${name.value}`);
+        if (members.length === 0) this.#report(directive, `no type implements ${name.value}`);
         for (const member of members) {
           const own = this.#known.field(member.name.value, field.name.value);
           if (own === undefined || own.directives?.some((each) => includes(each, directive))) continue;
@@ -142,7 +142,7 @@ class IdleDirectives {
         const problem = isChecked
           ? inputConstraintProblem(field, directive)
           : `${name.value} is checked only where a function answers the mutation: state it at the property`;
-        if (problem !== null) this.#warn(directive, problem);
+        if (problem !== null) this.#report(directive, problem);
       }
   }
 
@@ -164,7 +164,7 @@ class IdleDirectives {
       const [first, ...others] = same.flatMap((field) => directiveOf(field, 'was') ?? []);
       if (type === null || first === undefined) continue;
       for (const other of others)
-        if (!includes(first, other)) this.#warn(other, `${type} has another former name at ${locationOf(first)}`);
+        if (!includes(first, other)) this.#report(other, `${type} has another former name at ${locationOf(first)}`);
     }
   }
 
@@ -178,8 +178,9 @@ class IdleDirectives {
     );
   }
 
-  #warn(directive: ConstDirectiveNode, reason: string): void {
-    this.#options.errors.warn(directive, `@${directive.name.value} has no effect, since ${reason}`);
+  #report(directive: ConstDirectiveNode, reason: string): void {
+    const name = directive.name.value;
+    this.#options.errors[harmless.has(name) ? 'warn' : 'add'](directive, `@${name} has no effect, since ${reason}`);
   }
 }
 

@@ -5,7 +5,7 @@
  */
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Condition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { conditionsIn, isForAll, nobody } from '#server/graph/rules/access-rules.ts';
+import { conditionsIn, isClosed, isForAll, nobody } from '#server/graph/rules/access-rules.ts';
 import type { Clause, EntityRight, Rule } from '#server/graph/rules/access-rules.ts';
 import { anyPerson, ifCaller } from '#server/graph/rules/client-conditions.ts';
 import { implies } from '#server/graph/rules/implied-rules.ts';
@@ -124,12 +124,12 @@ export class RuleExpander {
   }
 
   #expandType(type: string, right: EntityRight): Rule {
-    const { declared, isStrict, types } = this.#options;
+    const { declared, types } = this.#options;
     const stated = types.get(type) ?? new Stated();
-    const rule = stated.ruleOfType(right, isStrict);
+    const rule = stated.ruleOfType(right);
     // Also without a grant, the errors of denials are reported.
     const expanded = this.expand(rule, right);
-    if (!isStrict || rule.grants !== null || stated.isBuiltIn) return expanded;
+    if (rule.grants !== null || !isClosed(this.#options)) return expanded;
     const lacking = right === 'read' ? '@access(read:)' : `@access(${right}:) or @access(write:)`;
     return { ...nobody, missing: `${entityTypeName(declared, type)} has no ${lacking}` };
   }

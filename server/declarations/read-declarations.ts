@@ -4,8 +4,8 @@ import { GraphQLError, type DefinitionNode, type DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
-import { functionFieldsIn, warnOfOpenFunctions, type FunctionField } from './function-fields.ts';
-import { warnOfIdleDirectives } from './idle-directives.ts';
+import { functionFieldsIn, refuseOpenFunctions, type FunctionField } from './function-fields.ts';
+import { reportIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkedTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
@@ -54,11 +54,12 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const unchecked = withNullableProperties(document, declared.declarations);
   const late = new SchemaErrors();
-  const typeDefs = options.path || options.text ? checkedTypes(unchecked, late) : unchecked;
+  const typeDefs = options.path || options.text ? checkedTypes(unchecked) : unchecked;
   const functionFields = functionFieldsIn(document, calls);
   for (const { at, message } of warnings) late.warn(at, message);
-  warnOfIdleDirectives(document, { sources, calls, errors: late });
-  warnOfOpenFunctions(functionFields, declared.declarations, late);
+  reportIdleDirectives(document, { sources, calls, errors: late });
+  refuseOpenFunctions(functionFields, declared.declarations, late);
+  late.end();
   return {
     typeDefs,
     ownDefinitions,

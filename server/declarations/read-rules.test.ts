@@ -1,7 +1,7 @@
 // Goal: a schema with contradictory or impossible rules is rejected, with the line of each mistake. Method: small schemas.
 import { print } from 'graphql';
 import { expect, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { isClient } from '#server/graph/rules/client-conditions.ts';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
 import { readDeclarations } from './read-declarations.ts';
@@ -65,7 +65,7 @@ test.each([
   ],
   [
     'a count of hidden associations',
-    `${person}\nextend type Person { foes: [Person!]! @association(type: "foe", inverse: "foeof") @access(read: ["self"]) foeCount: Int! @computed(count: "foes") }`,
+    `${person}\nextend type Person @access(read: ["everybody"]) { foes: [Person!]! @association(type: "foe", inverse: "foeof") @access(read: ["self"]) foeCount: Int! @computed(count: "foes") }`,
     'state includeHidden: true',
   ],
   [
@@ -145,13 +145,13 @@ test('nodes agree on a schema only if they have the same rules', () => {
   expect(digestOf('@access(read: ["likedBy", "author"]) @access(write: ["author"])')).toBe(own);
   expect(digestOf('@access(write: ["author"], read: ["author"])')).not.toBe(own);
   const others = [
-    '@deny(read: ["author"])',
-    '@deny(update: ["author"])',
+    '@access(read: ["everybody"]) @deny(read: ["author"])',
+    '@access(write: ["everybody"]) @deny(update: ["author"])',
     '@access(read: ["everybody"], where: { likedBy: { some: {} } })',
     '@access(read: ["everybody"], where: { likedBy: { none: {} } })',
     '@access(field: "likedBy", read: [])',
     '@access(field: "text", write: [])',
-    '@deny(update: ["author"], caller: { hasConfirmedEmail: false })',
+    '@access(write: ["everybody"]) @deny(update: ["author"], caller: { hasConfirmedEmail: false })',
     '@deny(update: ["author"]) extend type Mutation @deny(caller: { hasConfirmedEmail: false })',
   ];
   expect(new Set(others.map(digestOf)).size).toBe(others.length);
@@ -169,16 +169,17 @@ test('warns of a condition on the caller that people can make true themselves', 
     const text = `${person}
       extend type Person @access(read: ["everybody"], write: ["self"]) { isBanned: Boolean @index ${rule} }
       extend type Mutation @deny(caller: { isBanned: { eq: true } })`;
-    return JSON.stringify(withEscalations(readDeclarations({ text })).warnings);
+    return JSON.stringify(withAllFindings(readDeclarations({ text })).warnings);
   };
   expect(warningsWith('')).toContain('people can set their own isBanned');
   expect(warningsWith('@access(write: [])')).toBe('[]');
 });
 
-test('rules that compare texts have the digest that they had in 0.4.0', () => {
-  const { declarations } = schemaWith(`type Member @entity(key: "name") @subject { name: String! @index }
+test('rules that compare texts have the digest that they had in 0.9.0', () => {
+  const { declarations } = schemaWith(`extend schema @strict
+    type Member @entity(key: "name") @subject { name: String! @index }
     type Note @entity @access(read: ["everybody"], where: { text: { startsWith: "Й" } }, caller: { name: { lt: "я" } }) {
       text: String! @index
     }`);
-  expect(declarations.digest).toBe('e3385c8b6ffc541c70516857221ebad0075879c74d17e31b3b3000b11e129ce9');
+  expect(declarations.digest).toBe('e562ecc6e4564e796e3313dd6018452384b5c924909e9daf4bea0f3654e83851');
 });

@@ -8,6 +8,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import {
   associationRights,
   entityRights,
+  isClosed,
   isOpen,
   mapValues,
   namedRightKey,
@@ -24,7 +25,7 @@ import { RuleExpander } from './inherited-rules.ts';
 import { isBuiltIn as isInBuiltInFile } from './later-files.ts';
 import { statementsOfRights, type RightStatement } from './named-rights.ts';
 import { RulePaths, type Ends, type RuleContext } from './rule-paths.ts';
-import { warnOfRules } from './rule-warnings.ts';
+import { checkRules } from './check-rules.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
 import { valueText } from './input-values.ts';
 
@@ -70,14 +71,6 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
   const strict = typeDefs.definitions
     .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
     .flatMap((each) => directiveOf(each, 'strict') ?? []);
-  const isStrict = strict.length > 0;
-  if (!isStrict && subject === null && statements.length + ofActions.length + ofRights.length === 0) return undefined;
-  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared, subject) };
-  const callers = new CallerReader(known);
-  const reader = new RuleReader({ ...known, callers });
-  for (const statement of statements) reader.add(statement);
-  for (const statement of ofRights) reader.addRight(statement);
-  const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
   const directives = [
     ...strict,
     ...objects
@@ -85,11 +78,16 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
       .flatMap((object) => [object, ...(object.fields ?? [])].flatMap((each) => directiveOf(each, 'subject') ?? [])),
     ...[...statements, ...ofActions, ...ofRights].map(({ directive }) => directive),
   ];
-  warnOfRules(
-    rules,
-    { ...known, types: reader.types, properties: reader.properties },
-    directives.find((each) => !isInBuiltInFile(each)),
-  );
+  if (directives.length === 0) return undefined;
+  const firstRule = directives.find((each) => !isInBuiltInFile(each));
+  const isStrict = firstRule !== undefined;
+  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared, subject) };
+  const callers = new CallerReader(known);
+  const reader = new RuleReader({ ...known, callers });
+  for (const statement of statements) reader.add(statement);
+  for (const statement of ofRights) reader.addRight(statement);
+  const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
+  if (isClosed(rules)) checkRules(rules, { ...known, types: reader.types, properties: reader.properties }, firstRule);
   return rules;
 }
 
@@ -174,7 +172,9 @@ class RuleReader {
       ...(isStrict && { isStrict }),
       ...(named.size > 0 && { named }),
       ...(this.#paths.repeated.size > 0 && { repeated: [...this.#paths.repeated].toSorted() }),
-      types: new Map((isStrict ? declared.entities : this.types).keys().map((type) => [type, ofType(type)])),
+      types: new Map(
+        (isClosed(this.#options) ? declared.entities : this.types).keys().map((type) => [type, ofType(type)]),
+      ),
       properties: mapValues(this.properties, (byName) =>
         mapValues(byName, (stated) => ({ read: ofField(stated, 'read'), write: ofField(stated, 'write') })),
       ),
@@ -275,27 +275,18 @@ class RuleReader {
   }
 
   #addClauses(stated: Stated, statement: Statement, ends: StatedEnds): void {
-    const { directive, object, field, namedRight } = statement;
-    const { errors, builtIn, callers, isStrict } = this.#options;
+    const { directive, namedRight } = statement;
+    const { errors, builtIn, callers } = this.#options;
     const isDenial = directive.name.value === 'deny';
     const condition = this.#conditionOf(statement, ends, 'where');
     const ofCaller = callers.of(directive);
     const ofUpdate = this.#afterOf(statement, ends);
     const isBuiltIn = builtIn.has(directive.loc?.source.name ?? '');
-    stated.isBuiltIn ||= isBuiltIn;
     for (const right of rightsIn(directive)) {
       const value = directiveValue(directive, right);
       if (value === undefined || value.kind === Kind.NULL) continue;
       const only = isDenial || right === 'read' ? undefined : ends.only;
-      const keys = (only ?? typesIn(ends.type)).map((type) => `${right} ${type}`);
       const afterwards = right === 'update' ? ofUpdate : { text: '' };
-      const isUnconditional = !isDenial && condition.text + ofCaller.text + afterwards.text === '';
-      if (isUnconditional && !isStrict && namedRight === undefined && keys.some((key) => stated.unconditional.has(key)))
-        errors.add(
-          directive,
-          `${[object.name.value, field ?? []].flat().join('.')} already has such an @access: state all paths in one list`,
-        );
-      if (isUnconditional) for (const key of keys) stated.unconditional.add(key);
       const scope = only === undefined ? condition : this.#onlyAt(only);
       // GraphQL accepts a single value for a list.
       const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): readonly StatedClause[] => {
@@ -326,7 +317,10 @@ class RuleReader {
       });
       if (!isDenial) stated.lists.set(right, value);
       const all = isDenial ? stated.denials : stated.grants;
-      all.set(right, [...(all.get(right) ?? []), ...clauses]);
+      // An app that says who reads a built-in type wants fewer readers than everybody.
+      const replaces = right === 'read' && !isDenial && statement.field === null;
+      const earlier = (all.get(right) ?? []).filter(({ clause }) => !(replaces && clause.isBuiltIn));
+      all.set(right, [...earlier, ...clauses]);
     }
   }
 

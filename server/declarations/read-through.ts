@@ -3,7 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode, FieldDefinitionNode } from 'graphql';
 import { joinTypes, typesIn, type Declarations } from '#server/graph/declarations.ts';
-import { noRule } from '#server/graph/rules/access-rules.ts';
+import { isOpen, nobody, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { isWithin } from '#server/graph/rules/within.ts';
+import { isBuiltIn } from './later-files.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
@@ -94,6 +96,11 @@ class ThroughReader {
     if (!(Number(width) >= 1 && Number(width) <= widthMax)) refuse(`whose width must be from 1 to ${widthMax}`);
     const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
     const readers = this.#declared.rules?.lists.get(type)?.get(name) ?? noRule;
+    const secret = except.flatMap(({ steps }) => this.#hiddenAmong(steps, type))[0];
+    if (secret !== undefined && !readers.grants && !readers.openedBy && !isBuiltIn(node))
+      refuse(
+        `and what it leaves out would tell of ${secret}, which rules hide: add @access(read: ["self"]), or @access(read: ["everybody"]) if that is meant`,
+      );
     const checksEnds = paths.some(({ steps }) => (steps.at(-1)?.where.length ?? 0) > 0);
     return {
       name,
@@ -106,6 +113,22 @@ class ThroughReader {
       repeats: repeats === true,
       width: Number(width),
     };
+  }
+
+  /** The steps that a reader of the type `owner` may not be allowed to follow. `except` follows them all the same. */
+  #hiddenAmong(steps: readonly ThroughStep[], owner: string): readonly string[] {
+    const { associations, rules } = this.#declared;
+    const readersOf = (type: string): Rule => rules?.types.get(type)?.read ?? noRule;
+    return steps.flatMap((step, position) => {
+      const ends = 'field' in step ? [] : [step.type, associations.get(step.type)?.inverse ?? ''];
+      const passed = position < steps.length - 1 ? typesIn(step.toType) : [];
+      const isHidden =
+        ends.some((type) => !isOpen(rules?.associations.get(type)?.read ?? noRule)) ||
+        passed.some((type) => type !== owner && !isWithin(readersOf(owner), asOfAnyEntity(readersOf(type))));
+      if (!('field' in step)) return isHidden ? step.text : [];
+      const inner = [...step.field.paths, ...step.field.except];
+      return isHidden ? step.text : inner.flatMap((path) => this.#hiddenAmong(path.steps, owner));
+    });
   }
 
   /** `checkEnds`: returns an error message if the path must not end at these types. */
@@ -181,6 +204,11 @@ class ThroughReader {
   #nameOf(types: string): string {
     return entityTypeName(this.#declared, types);
   }
+}
+
+/** The part of a rule that holds at every entity, so that it can be compared with the rule of another type. */
+function asOfAnyEntity({ grants, denials }: Rule): Rule {
+  return denials.length > 0 ? nobody : { grants: grants?.filter(({ where }) => where.length === 0) ?? null, denials };
 }
 
 const anyEntity = { kind: Kind.NAMED_TYPE, name: { kind: Kind.NAME, value: 'Entity' } } as const;

@@ -1,6 +1,6 @@
 // Goal: a repeated step in a rule is read within its limits, and each mistake gets a message that names it. Method: small schemas.
 import { expect, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { conditionsIn } from '#server/graph/rules/access-rules.ts';
 import { nestedConditions } from '#server/graph/rules/logic.ts';
 import { readDeclarations } from './read-declarations.ts';
@@ -40,7 +40,7 @@ test('a grant has two conditions for each repetition, and a denial one more in a
 
 test('the search for escalations ends, and finds one through a repeated step', () => {
   const rules = '@access(read: ["everybody"], update: ["admins", "twins.admins"], delete: ["may(admin)"])';
-  const warnings = withEscalations(read(rules)).warnings.join('\n');
+  const warnings = withAllFindings(read(rules)).warnings.join('\n');
   expect(warnings).toMatch(/Club\.parent, and so delete Club/);
   expect(warnings).not.toContain('steps');
 });

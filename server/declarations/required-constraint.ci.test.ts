@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Kind, print } from 'graphql';
 import { expect, onTestFinished, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -24,7 +24,7 @@ const byConstraint = `extend schema @strict
 const byMark = byConstraint
   .replaceAll(' @constraint(required: true)', '!')
   .replace(' @constraint(required: true, ', '! @constraint(');
-const read = (text: string) => withEscalations(readNodeSchema({ social: false }, text));
+const read = (text: string) => withAllFindings(readNodeSchema({ social: false }, text));
 const [stated, marked] = [read(byConstraint), read(byMark)];
 
 test('nodes with either form agree, and have the same inputs', () => {
@@ -44,9 +44,7 @@ test('`check` advises it for a ! whose end can be hidden, and then warns no more
 
 test('an argument takes a ! instead', () => {
   const text = `${byConstraint} extend type Mutation { give(to: ID @constraint(required: true)): Boolean }`;
-  expect(readNodeSchema({ social: false, functions: '' }, text).warnings).toContainEqual(
-    expect.stringContaining('an input or an argument takes a !'),
-  );
+  expect(() => readNodeSchema({ social: false, functions: '' }, text)).toThrow('an input or an argument takes a !');
 });
 
 test('no report lacks its post, and its reporter reads null once the post is hidden', async () => {

@@ -7,8 +7,9 @@ export class SchemaError extends Error {
   override readonly name = 'SchemaContradiction';
   readonly code = 'SCHEMA_CONTRADICTION';
 
-  constructor(location: string, message: string, furtherLines: readonly string[] = []) {
-    super([...new Set([`${location}: ${message}`, ...furtherLines])].join('\n'));
+  /** `location` null: the message begins with it. */
+  constructor(location: string | null, message: string, furtherLines: readonly string[] = []) {
+    super([...new Set([location === null ? message : `${location}: ${message}`, ...furtherLines])].join('\n'));
   }
 }
 

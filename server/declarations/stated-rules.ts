@@ -24,10 +24,6 @@ export class Stated {
   readonly denials = new Map<string, readonly StatedClause[]>();
   /** The last list of each argument of `@access`. */
   readonly lists = new Map<string, ASTNode>();
-  /** The arguments of `@access` that were stated without conditions, each with the type for which it was. */
-  readonly unconditional = new Set<string>();
-  /** A module states rules here. What it leaves open is meant to be open. */
-  isBuiltIn = false;
 
   rule(right: string): StatedRule {
     return {
@@ -36,12 +32,12 @@ export class Stated {
     };
   }
 
-  /** At a type, `write` stands for the three rights to change it. Unless the schema is strict, their own grants replace it. */
-  ruleOfType(right: EntityRight, isStrict: boolean): StatedRule {
+  /** At a type, `write` stands for the three rights to change it. Their own grants add to it. */
+  ruleOfType(right: EntityRight): StatedRule {
     if (right === 'read') return this.rule(right);
     const [own, write] = [this.rule(right), this.rule('write')];
     return {
-      grants: isStrict && own.grants && write.grants ? [...write.grants, ...own.grants] : (own.grants ?? write.grants),
+      grants: own.grants && write.grants ? [...write.grants, ...own.grants] : (own.grants ?? write.grants),
       denials: [...own.denials, ...write.denials],
     };
   }

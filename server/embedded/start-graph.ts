@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { refuseEscalations } from '#server/checks/escalations/check-escalations.ts';
 import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
@@ -30,9 +30,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
   const text = /\{|^\s*extend\s/.test(options.schema ?? '') ? (options.schema ?? null) : null;
   const input = inputOf(memory ? withoutSignUpLimit(options) : options, text);
   const config = configOf(input, { memory, text });
-  const read = readNodeSchema(config.schema, text);
-  // Without a log, nobody would see the warnings.
-  const schema = takeLine === undefined ? read : withEscalations(read);
+  const schema = refuseEscalations(readNodeSchema(config.schema, text));
   const { clusterName: cluster, dataFolder, logLevel } = config;
   const version = ownVersion();
   const log = createLogger({

@@ -381,7 +381,8 @@ test.each([
   [undefined, 31],
   ['2', 2],
 ])('in memory, with %s as the limit, %i of 31 people sign up', async (limit, count) => {
-  const schema = 'type Person @entity(key: "handle") @subject { handle: String! }';
+  const schema =
+    'type Person @entity(key: "handle") @subject @access(read: ["everybody"], write: ["self"]) { handle: String! }';
   const env = { INSTAFACE_SIGN_UPS_PER_HOUR_MAX: limit };
   await using graph = await startPatiently({ schema, memory: true, accounts: true, port: 0, env });
   let signedUp = 0;

@@ -24,6 +24,7 @@ import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { typesByRight } from '#server/graph/rules/named-rules.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { entityTypeName, propertyName, typeNamed } from '#server/graph/schema-names.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { isCopied, lookupsOf, readName } from './outline.ts';
 
 const scalars: Readonly<Record<string, string>> = {
@@ -103,7 +104,7 @@ class FunctionTypes {
     const reads = this.#operations.map((each) => (each === namesake ? '' : this.#reads(each))).join('');
     const operator = `  /** The graph with all rights, through which a trigger writes. The entities that it returns keep these rights. */
   readonly operator: Graph & {\n${namesake ? this.#reads(namesake) : ''}${this.#ofModules()}  };\n`;
-    const rights = this.#declarations.rules?.isStrict ? 'the rights of their caller' : 'all rights';
+    const rights = isClosed(this.#declarations.rules) ? 'the rights of their caller' : 'all rights';
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const person = '{ readonly person: Reference | null }';
     const trials = this.#operations.map((each) => this.#trials(each, person)).join('');
@@ -215,9 +216,9 @@ ${own.join('')}}
 
   /** Whether rules may hide a property from a function. It is then null, even if it has a default. */
   #mayBeHidden(owner: string, { node }: InputField): boolean {
-    const { entities, rules } = this.#declarations;
+    const { entities } = this.#declarations;
     const guarded = rightsOf(this.#declarations).guardedOf(typeNamed(entities, owner)?.type ?? owner) ?? [];
-    return rules?.isStrict === true && guarded.some(({ property }) => propertyName(property) === node.name.value);
+    return guarded.some(({ property }) => propertyName(property) === node.name.value);
   }
 
   #shown(owner: string, field: InputField): string {

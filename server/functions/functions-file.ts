@@ -133,7 +133,16 @@ function routeOf([name, route]: readonly [string, unknown]): LoadedFile['routes'
   const { method, path } = route;
   if (!/^\/api\/([\w.~-]+\/)*([\w.~-]+|\*)$/.test(path))
     throw new WrongExport(`routes.${name}: the path must be like /api/payments or /api/files/*`);
-  return { function: name, method, path, visitors: 'visitors' in route && route.visitors === true };
+  const { visitors = false, call = null, ...others }: Exports = route;
+  if (typeof visitors !== 'boolean' || !isCall(call) || Object.keys(others).length > 2 || (visitors && call !== null))
+    throw new WrongExport(
+      `routes.${name} takes method, path, and one of visitors: true, call: ['signedIn'], call: ['everybody'] and call: []`,
+    );
+  return { function: name, method, path, visitors, call };
+}
+
+function isCall(value: unknown): value is LoadedFile['routes'][number]['call'] {
+  return value === null || (Array.isArray(value) && value.every((each) => each === 'everybody' || each === 'signedIn'));
 }
 
 /** How Node complains of `import` or `export` in a file that it reads as CommonJS. They are plain SyntaxErrors, so only their text tells them apart. */

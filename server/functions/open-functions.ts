@@ -17,6 +17,7 @@ import { functionCallsOf } from '#server/graph/evaluation/graph-module.ts';
 import { CurrentFunctions } from './current-functions.ts';
 import { FunctionInputs } from './function-inputs.ts';
 import { FunctionsOfApp } from './functions-of-app.ts';
+import { isClosed, type AccessRules } from '#server/graph/rules/access-rules.ts';
 import type { FunctionsCode, LoadedFile } from './messages.ts';
 import { outlineOf } from './outline.ts';
 import { mistakesInTriggers } from './trigger-table.ts';
@@ -74,6 +75,7 @@ async function openVersion(code: FunctionsCode, { schema, resolvers, log }: Open
     mutations: declared,
     asyncFields: ofApp.filter(isAsync),
     entities: declarations.entities,
+    rules: declarations.rules,
   };
   const errors = new SchemaErrors();
   checkExports(functions.loaded, app, errors);
@@ -93,6 +95,7 @@ interface App extends Pick<Declarations, 'entities'> {
   readonly file: string;
   readonly mutations: readonly FieldDefinitionNode[];
   readonly asyncFields: readonly FieldDefinitionNode[];
+  readonly rules: AccessRules | undefined;
 }
 
 /** A function that is meant for a type and never called would let every change pass. */
@@ -124,7 +127,11 @@ function checkExports(loaded: LoadedFile, { asyncFields, entities, file, mutatio
     errors.add(file, `${name} is only a member of the default export, so nothing calls it: export it by its name`);
 }
 
-function checkCalls({ loaded, outline }: FunctionsOfApp, { asyncFields, file }: App, errors: SchemaErrors): void {
+function checkCalls(
+  { loaded, outline }: FunctionsOfApp,
+  { asyncFields, file, rules }: App,
+  errors: SchemaErrors,
+): void {
   for (const field of asyncFields) {
     const name = field.name.value;
     if (!loaded.jobs.includes(name)) errors.add(field, `${file} exports no async function ${name}`);
@@ -135,6 +142,11 @@ function checkCalls({ loaded, outline }: FunctionsOfApp, { asyncFields, file }: 
     if (!outline.lists.has(type)) errors.add(file, `migrations.${name}: ${type} is no entity type`);
   for (const [route, same] of Map.groupBy(loaded.routes, ({ method, path }) => `${method} ${path}`))
     if (same.length > 1) errors.add(file, `routes has ${route} more than once`);
+  for (const route of loaded.routes.filter(({ call, visitors }) => isClosed(rules) && !visitors && call === null))
+    errors.add(
+      file,
+      `no rule says who may call routes.${route.function}: add call: ['signedIn'] for all people, call: [] for only operators, or visitors: true for anybody`,
+    );
 }
 
 function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, errors: SchemaErrors): void {

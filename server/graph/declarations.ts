@@ -20,6 +20,8 @@ export interface ReferenceScalar {
   isValid(value: unknown): boolean;
   /** Completes the sentence «X must be …». */
   readonly wanted: string;
+  /** Set if whoever has a value can download it. This is the scalar whose downloads follow the rules. */
+  readonly privateKind?: string;
   /** What is stored of an input. Default: all of it. */
   stored?(input: unknown): unknown;
 }

@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { foundingMembersIn } from '#consensus/driver/identity.ts';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { refuseEscalations } from '#server/checks/escalations/check-escalations.ts';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { openConfig } from '#server/config/open-config.ts';
@@ -59,7 +59,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   if (standby !== null) await Promise.all([warmUp(), standby.read]);
   const version = ownVersion();
   const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder } = readConfig(input);
-  const schema = withEscalations(readNodeSchema(ownSchema));
+  const schema = refuseEscalations(readNodeSchema(ownSchema));
   const log = createLogger({ level, node: nodeId, cluster: clusterName });
   await standby?.start;
   const lock = await lockNodeFolder(dataFolder);

@@ -14,7 +14,7 @@ import { pidsOf, processorMsOf, usedMs } from './support/request-time.ts';
 import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const types = `
-type Person @entity(key: "login", plural: "people") {
+type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
   login: String! @subject
   name: String
   isPrivate: Boolean! @index

@@ -19,7 +19,7 @@ const requestTimeoutMs = 60_000;
 const warmUps = 300;
 
 const types = `
-type Person @entity(key: "login", plural: "people") {
+type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
   login: String! @subject
   name: String
 }

@@ -28,7 +28,7 @@ const statuses = 'extend type Status @access(read: ["author", "author.friends"],
 const kinds: readonly Rules[] = [
   {
     name: 'statuses for friends',
-    types: `extend type User @subject @access(write: ["self"])\n${statuses}`,
+    types: `extend type User @subject @access(read: ["everybody"], write: ["self"])\n${statuses}`,
     target: atMost({ goal: 1.2, bound: 1.8 }),
   },
   {

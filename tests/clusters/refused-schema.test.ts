@@ -11,7 +11,7 @@ import { waitFor } from '#tests/support/wait.ts';
 const boundMs = 60_000;
 
 function schemaWith(flag: string, more = ''): Declarations {
-  const text = `type Note @entity @deny(read: ["everybody"], where: { ${flag}: { eq: true } }) { ${flag}: Boolean @index }`;
+  const text = `type Note @entity @deny(read: ["everybody"], where: { ${flag}: { eq: true } }) @access(read: ["everybody"]) { ${flag}: Boolean @index }`;
   return readNodeSchema({ social: false }, text + more).declarations;
 }
 

@@ -22,8 +22,8 @@ const types = `
   }
   type Kudo @entity { giver: Person! }
   type NotificationPreference @entity { isOn: Boolean }
-  extend type Query { nearby: Int @async }
-  extend type Mutation { cheer: Boolean }`;
+  extend type Query { nearby: Int @async @access(call: ["everybody"]) }
+  extend type Mutation { cheer: Boolean @access(call: ["everybody"]) }`;
 const functions = `export const schedule = { digest: '0 7 * * 1' };
   export async function digest() {}
   export async function nearby() { return 1; }

@@ -7,21 +7,21 @@ import { connect } from '#server/client/client.ts';
 import { appWith, change, codeOf, newFolder } from './app-with-functions.ts';
 
 const schema = `
-  extend type User @subject { isBanned: Boolean @index }
+  extend type User @subject @access(read: ["everybody"]) { isBanned: Boolean @index }
   type Note @entity @access(read: ["owner"], write: ["owner"]) { text: String, owner: User @association(type: "by") }
   enum Size { SMALL }
   type Receipt { id: Int, version: Int, at: DateTime, sizes: [Size], note: Note, notes: [Note!], more: [Either!] }
   union Either = Receipt | Note
   extend type Mutation @deny(caller: { isBanned: { eq: true } }) {
-    run(code: String!, at: DateTime, idempotencyKey: ID): JSON @async
-    receipt(code: String!): Receipt! @async
-    draw(idempotencyKey: ID): Float!
+    run(code: String!, at: DateTime, idempotencyKey: ID): JSON @async @access(call: ["everybody"])
+    receipt(code: String!): Receipt! @async @access(call: ["everybody"])
+    draw(idempotencyKey: ID): Float! @access(call: ["everybody"])
   }
   extend type Query {
-    look(code: String!): JSON @async
+    look(code: String!): JSON @async @access(call: ["everybody"])
     open(code: String!): JSON @async @visitors
     appeal(code: String!): JSON @async @access(caller: { isBanned: { eq: true } })
-    found(code: String!): [Receipt!]! @async
+    found(code: String!): [Receipt!]! @async @access(call: ["everybody"])
   }`;
 const functions = `
   export async function run({ code, at }, client) {

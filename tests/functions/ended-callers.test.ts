@@ -7,11 +7,11 @@ import { appWith } from './app-with-functions.ts';
 
 const schema = `
   extend type User { diary: String @access(read: ["self"]) }
-  extend type Query { look(call: String!): String @async }
+  extend type Query { look(call: String!): String @async @access(call: ["everybody"]) }
   extend type Mutation {
-    read(call: String!): String @async
-    find(call: String!): User @async
-    leave: Boolean! @async
+    read(call: String!): String @async @access(call: ["everybody"])
+    find(call: String!): User @async @access(call: ["everybody"])
+    leave: Boolean! @async @access(call: ["everybody"])
   }`;
 const functions = `
   import { existsSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ const functions = `
   export const look = read;
   export const find = async ({ call }, client) => (await wait(call), await client.operator.execute('{ users { totalCount } }'), client.me);
   export const leave = async (_, client) => (await client.execute('mutation { signOutEverywhere }'), true);
-  export const routes = { diary: { method: 'GET', path: '/api/diary' } };
+  export const routes = { diary: { method: 'GET', path: '/api/diary', call: ['signedIn'] } };
   export const diary = async (_, client) => new Response(await read({ call: 'route' }, client));`;
 const env = {
   INSTAFACE_ACCOUNTS: '1',

@@ -6,7 +6,7 @@ import { appWith, change } from './app-with-functions.ts';
 
 const schema = `
 extend schema @strict
-type Paper @entity @access(read: []) { open: File  secret: PrivateFile  picture: Picture }
+type Paper @entity @access(read: ["everybody"]) { open: File  secret: PrivateFile @access(read: [])  picture: Picture }
 extend type Mutation { read(input: JSON!): Boolean @access(call: []) }`;
 const functions = `
 import { createHash } from 'node:crypto';

@@ -1,4 +1,4 @@
-// Goal: in a strict app, a function inside a commit has the rights of its caller, and `graph.operator` has all.
+// Goal: in an app with rules, a function inside a commit has the rights of its caller, and `graph.operator` has all.
 // Method: the mutation `run` evaluates the expression that it is given.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,8 +49,8 @@ export function Report(report, _, graph) {
 }`;
 
 /** Ada owns a private club, Bob is a member, and Eve is banned. Ada has written a public note there, and then a private one. */
-async function chessClub(head = 'extend schema @strict') {
-  const { graph, folder } = await appWith(head + schema, functions, { memory: true, social: false });
+async function chessClub() {
+  const { graph, folder } = await appWith(schema, functions, { memory: true, social: false });
   const runner =
     (client: Pick<typeof graph, 'mutate'>) =>
     async (code: string): Promise<unknown> =>
@@ -108,14 +108,6 @@ test('an update with a copy keeps the properties that are hidden from the caller
   expect(await eve('operator.updatePerson({ ...ada, credit: 9 }).email')).toBe('ada@');
   expect(await eve('operator.updatePerson(Object.assign({}, ada)).credit')).toBe(9);
   expect(await eve('operator.updatePerson({ ...ada, email: null }).email')).toBeNull();
-});
-
-test('without @strict, graph has all rights too', async () => {
-  const { eve } = await chessClub('');
-  expect(await eve('[graph, operator].map((each) => each.updatePerson({ id: ada, credit: 9 }).email)')).toEqual([
-    'ada@',
-    'ada@',
-  ]);
 });
 
 test('a refused change leaves nothing, also if the function goes on', async () => {

@@ -70,9 +70,9 @@ test('the functions of one commit share their time, and the type is not paused f
 
 test('bulk edits that run out of time stop neither another person nor smaller edits, and need no new thread', async () => {
   const { graph } = await appWith(
-    `type Person @entity(key: "name", plural: "people") @subject { name: String! }
+    `type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"]) { name: String! }
     type Note @entity @access(read: ["everybody"], write: ["everybody"]) { ms: Int! }
-    extend type Mutation { runs: Int! }`,
+    extend type Mutation { runs: Int! @access(call: ["everybody"]) }`,
     `${spin}
     let count = 0;
     export const Note = (note) => { count += 1; spin(note.ms); };

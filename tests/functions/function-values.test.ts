@@ -4,14 +4,14 @@ import { beforeEach, expect, test } from 'vitest';
 import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from './app-with-functions.ts';
 
 const tools = `
-type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
-type Tool @entity(key: "name") {
+type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) { handle: String! }
+type Tool @entity(key: "name") @access(read: ["everybody"], write: ["everybody"]) {
   name: String!
   price: Float
   due: DateTime
   parts: [Part!]! @association(type: "holds", inverse: "in")
 }
-type Part @entity { tool: Tool @association(type: "in", inverse: "holds") }
+type Part @entity @access(read: ["everybody"], write: ["everybody"]) { tool: Tool @association(type: "in", inverse: "holds") }
 type Note @entity @access(read: ["owner"]) { text: String  owner: Person @association(type: "ownedby", inverse: "owns") }
 union Thing = Tool | Note
 `;
@@ -19,7 +19,7 @@ union Thing = Tool | Note
 /** An app whose mutation `run` evaluates its argument, with the tool `saw` at hand. */
 async function appThatRuns() {
   const app = await appWith(
-    `${tools} extend type Mutation { run(code: String!): Boolean }`,
+    `${tools} extend type Mutation { run(code: String!): Boolean @access(call: ["everybody"]) }`,
     `export async function tell() {}
     export const run = ({ code }, graph) => new Function('graph', 'saw', 'tell', code)(graph, graph.tool({ name: 'saw' }), tell);`,
     { memory: true, social: false },
@@ -105,7 +105,7 @@ test('a call whose refusal the function catches leaves nothing behind', async ()
 });
 
 test('a function reads a long list that is not in memory, with its own changes', async () => {
-  const schema = `${tools} extend type Mutation { thin: [Part!]! }`;
+  const schema = `${tools} extend type Mutation { thin: [Part!]! @access(call: ["everybody"]) }`;
   const functions = `export const thin = (_, graph) => {
     const saw = graph.tool({ name: 'saw' });
     for (const part of saw.parts.first(3)) graph.deletePart(part);
@@ -142,7 +142,7 @@ const results = {
 async function appThatReturns() {
   const fields = Object.entries(results).map(([name, type]) => `${name}(code: String!): ${type}`);
   const { graph, lines } = await appWith(
-    `${tools} extend type Mutation { ${fields.join(' ')} }`,
+    `${tools} extend type Mutation { ${fields.map((field) => `${field} @access(call: ["everybody"])`).join(' ')} }`,
     `const run = ({ code }, graph) => {
       graph.createPart({});
       const values = { graph, saw: graph.tool({ name: 'saw' }), own: graph.createNote({ text: 'own', owner: graph.me }), hidden: graph.createNote({}) };

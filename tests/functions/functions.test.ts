@@ -5,19 +5,19 @@ import { start, type Graph } from '#server/embedded/start.ts';
 import { appWith, change, countOnlyProcessorTime, codeOf, newFolder } from './app-with-functions.ts';
 
 const tools = `
-extend type User @subject
-type Tool @entity(key: "name") {
+extend type User @subject @access(read: ["everybody"], write: ["everybody"])
+type Tool @entity(key: "name") @access(read: ["everybody"], write: ["everybody"]) {
   name: String!
   price: Int
   loans: [Loan!]! @association(type: "lentin", inverse: "of")
 }
-type Loan @entity @access(write: []) {
+type Loan @entity @access(read: ["everybody"], write: []) {
   until: DateTime!
   tool: Tool! @association(type: "of", inverse: "lentin", onDelete: CASCADE)
   borrower: User @association(type: "borrowedby", inverse: "borrows")
 }
 extend type Mutation {
-  borrow(tool: ID!, days: Int!): Loan!
+  borrow(tool: ID!, days: Int!): Loan! @access(call: ["everybody"])
 }`;
 const borrow = `
 export const borrow = ({ tool: id, days }, graph) => {
@@ -313,8 +313,8 @@ test('a function reads computed properties with its own changes, and the functio
 
 test('only an operator gets around the function of a type by importing', async () => {
   const { graph } = await appWith(
-    `extend type User @subject
-    type Note @entity { text: String author: User! @association(type: "notedby", inverse: "noted") }`,
+    `extend type User @subject @access(read: ["everybody"], write: ["everybody"])
+    type Note @entity @access(read: ["everybody"], write: ["everybody"]) { text: String author: User! @association(type: "notedby", inverse: "noted") }`,
     `export const Note = (note) => { if (note.author.name !== note.text) throw new Error('no'); };`,
   );
   const ada = await person(graph, 'ada');

@@ -3,16 +3,16 @@ import { beforeEach, expect, test } from 'vitest';
 import { appWith, change, codeOf, setFunctionTimeLimit } from './app-with-functions.ts';
 
 const schema = `
-  extend type User @subject
-  type Job @entity { title: String }
-  type Tool @entity @was(name: "Thing") { owner: User! @association(type: "ownedby", inverse: "owns", onDelete: CASCADE) }
+  extend type User @subject @access(read: ["everybody"])
+  type Job @entity @access(read: ["everybody"]) { title: String }
+  type Tool @entity @was(name: "Thing") @access(read: ["everybody"]) { owner: User! @association(type: "ownedby", inverse: "owns", onDelete: CASCADE) }
   type Note @entity @access(read: ["author"]) {
     tool: Tool! @association(type: "on", inverse: "notes", onDelete: CASCADE)
     author: User! @association(type: "by", inverse: "wrote", onDelete: CASCADE)
   }
-  type Loan @entity { tool: Tool! @association(type: "of", inverse: "lentin") }
+  type Loan @entity @access(read: ["everybody"]) { tool: Tool! @association(type: "of", inverse: "lentin") }
   input Span { days: Int }
-  extend type Mutation { say(lines: Int! = 3, spans: [Span!]): Tool }
+  extend type Mutation { say(lines: Int! = 3, spans: [Span!]): Tool @access(call: ["everybody"]) }
 `;
 const functions = `export function say({ lines }) {
   for (let line = 1; line <= lines; line++) console.log(line, line === lines ? 'x '.repeat(900) : '');

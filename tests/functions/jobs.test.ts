@@ -152,9 +152,9 @@ test('a job may be deleted while it runs', async () => {
 
 test('a job does not wait for the many that another person has asked for', async () => {
   const { graph } = await appWith(
-    `type Person @entity(key: "login") @subject { login: String! }
-    type Receipt @entity { note: String }
-    extend type Mutation { order(count: Int!): Boolean }`,
+    `type Person @entity(key: "login") @subject @access(read: ["everybody"]) { login: String! }
+    type Receipt @entity @access(read: ["everybody"]) { note: String }
+    extend type Mutation { order(count: Int!): Boolean @access(call: ["everybody"]) }`,
     `export function order({ count }, graph) {
       for (let nth = 0; nth < count; nth++) graph.later(work, { hangs: count > 1 });
     }

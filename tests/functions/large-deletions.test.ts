@@ -5,28 +5,28 @@ import type { Graph } from '#server/embedded/start.ts';
 import { appWith, change, codeOf, countOnlyProcessorTime, newFolder } from './app-with-functions.ts';
 
 const schema = `
-type Person @entity(key: "name", plural: "people") @subject { name: String! }
-type Group @entity {
+type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) { name: String! }
+type Group @entity @access(read: ["everybody"], write: ["everybody"]) {
   owners: [Person!]! @association(type: "ownedby", inverse: "owns")
   seats: [Seat!]! @association(type: "seats", inverse: "in")
 }
-type Seat @entity {
+type Seat @entity @access(read: ["everybody"], write: ["everybody"]) {
   person: Person! @association(type: "heldby", inverse: "holds", onDelete: CASCADE)
   group: Group! @association(type: "in", inverse: "seats")
 }
-type Channel @entity {
+type Channel @entity @access(read: ["everybody"], write: ["everybody"]) {
   messages: [Message!]! @association(type: "has", inverse: "postedin")
   length: Int! @computed(count: "messages")
   size: Int! @computed(sum: "messages.size")
 }
-type Message @entity {
+type Message @entity @access(read: ["everybody"], write: ["everybody"]) {
   size: Int
   author: Person! @association(type: "by", inverse: "wrote", onDelete: CASCADE)
   channel: Channel @association(type: "postedin", inverse: "has")
 }
-type Report @entity { message: Message! @association(type: "about", inverse: "reports") }
+type Report @entity @access(read: ["everybody"], write: ["everybody"]) { message: Message! @association(type: "about", inverse: "reports") }
 extend type Mutation {
-  ban(names: [String!]!, channel: ID!, message: ID!): JSON!
+  ban(names: [String!]!, channel: ID!, message: ID!): JSON! @access(call: ["everybody"])
 }`;
 
 const functions = `
@@ -184,14 +184,14 @@ test('small deletions that together are too much for one commit are executed, al
 });
 
 const shop = `
-type Person @entity(key: "name", plural: "people") @subject {
+type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) {
   name: String!
   saved: [Ticket!]! @association(type: "saved")
 }
-type Venue @entity { name: String, tickets: [Ticket!]! @association(type: "sells", inverse: "at") }
-type Ticket @entity { seat: Int, venue: Venue! @association(type: "at", inverse: "sells", onDelete: CASCADE) }
+type Venue @entity @access(read: ["everybody"], write: ["everybody"]) { name: String, tickets: [Ticket!]! @association(type: "sells", inverse: "at") }
+type Ticket @entity @access(read: ["everybody"], write: ["everybody"]) { seat: Int, venue: Venue! @association(type: "at", inverse: "sells", onDelete: CASCADE) }
 type Claim @entity @access(read: []) { ticket: Ticket! @association(type: "claims", inverse: "claimedby") }
-extend type Mutation { savedSeats(first: Int!): JSON! }`;
+extend type Mutation { savedSeats(first: Int!): JSON! @access(call: ["everybody"]) }`;
 
 /** A venue with tickets. The job of each has `noiseBytes` that cannot be compressed. */
 async function venueWith(length: number, noiseBytes = 0) {

@@ -5,11 +5,11 @@ import { reportOf } from '#server/client/connection.ts';
 import { appWith, change } from './app-with-functions.ts';
 
 const schema = `
-  extend type User @subject { isBanned: Boolean @index }
+  extend type User @subject @access(read: ["everybody"]) { isBanned: Boolean @index }
   type Note @entity @access(read: ["owner"]) { text: String, owner: User @association(type: "by", inverse: "notes") }
   extend type Query {
-    look(code: String!): JSON @async(live: true) @deny(caller: { isBanned: { eq: true } })
-    found(code: String!): Note! @async(live: true)
+    look(code: String!): JSON @async(live: true) @deny(caller: { isBanned: { eq: true } }) @access(call: ["everybody"])
+    found(code: String!): Note! @async(live: true) @access(call: ["everybody"])
   }`;
 const functions = `
   const gate = Promise.withResolvers();

@@ -11,7 +11,7 @@ const functions = `
   export const routes = {
     echo: { method: 'POST', path: '/api/echo/*', visitors: true },
     pay: { method: 'POST', path: '/api/echo/pay', visitors: true },
-    me: { method: 'GET', path: '/api/me' },
+    me: { method: 'GET', path: '/api/me', call: ['signedIn'] },
     run: { method: 'PUT', path: '/api/run', visitors: true },
   };
   export async function echo(request) {
@@ -169,3 +169,37 @@ test('wrong routes and migrations stop the start, and an app keeps its own expor
   await expect(appExporting("migrations = { it: 'Paymen' }")).rejects.toThrow('Paymen is no entity type');
   expect((await appExporting("routes = ['north', 'south']")).lines.join()).toContain('the export routes has no effect');
 });
+
+test('a route runs only for the callers that it names', async () => {
+  const appRouting = (rest: string) =>
+    appWith(
+      schema,
+      `export const it = async () => new Response('ran');
+      export const routes = { it: { method: 'GET', path: '/api/it', ${rest} } };`,
+      { memory: true, port: 0 },
+    );
+  await expect(appRouting('')).rejects.toThrow("no rule says who may call routes.it: add call: ['signedIn']");
+  for (const wrong of ["call: ['admins']", 'calls: []', 'visitors: true, call: []'])
+    await expect(appRouting(wrong)).rejects.toThrow('routes.it takes method, path, and one of');
+});
+
+test.for([
+  ['[]', [403, 403, 200]],
+  ["['signedIn']", [200, 403, 200]],
+  ["['everybody']", [200, 200, 200]],
+] as const)(
+  'a route with call: %s answers a person, a client without an entity and an operator',
+  async ([call, statuses]) => {
+    const { graph } = await appWith(
+      'extend type User @subject @access(read: ["everybody"]) extend type Status @access(read: [])',
+      `export const it = async () => new Response('ran');
+    export const routes = { it: { method: 'GET', path: '/api/it', call: ${call} } };`,
+      { memory: true, port: 0 },
+    );
+    await graph.mutate('mutation { createUser(input: { handle: "ada", name: "Ada" }) { __typename } }');
+    const statusOf = async (headers: Record<string, string>) =>
+      (await fetch(`${graph.url}/api/it`, { headers })).status;
+    const clients = [{ authorization: 'Bearer as:ada' }, { authorization: 'Bearer as:nobody' }, {}];
+    expect(await Promise.all(clients.map(statusOf))).toEqual(statuses);
+  },
+);

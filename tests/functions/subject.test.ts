@@ -72,7 +72,7 @@ test('subscriptions and live queries are bound, too', async () => {
 
 test('a live query shows a property only while the person may read it', async () => {
   const types = `
-    type Person @entity(key: "login") {
+    type Person @entity(key: "login") @access(read: ["everybody"], write: ["everybody"]) {
       login: String! @subject
       mail: String! @access(read: ["self", "friends"])
       friends: [Person!]! @association(type: "knows", inverse: "knows")

@@ -4,7 +4,7 @@ import { appWith } from './app-with-functions.ts';
 
 const schema = `
   type Wish @entity @access(read: [], write: []) { text: String! @unique @constraint(maxLength: 5) @was(name: "words") }
-  extend type Mutation { wish(text: String!, idempotencyKey: ID): Wish @visitors, resetPassword(name: String): Boolean }`;
+  extend type Mutation { wish(text: String!, idempotencyKey: ID): Wish @visitors, resetPassword(name: String): Boolean @access(call: ["everybody"]) }`;
 const functions = `
   export function wish({ text }, graph) {
     if (text === 'pony') throw Object.assign(new Error('me: ' + graph.me), { reason: 'SOLD_OUT', field: 'text' });

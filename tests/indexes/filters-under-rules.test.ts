@@ -6,7 +6,7 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
-type Person @entity(key: "handle", plural: "people") @subject {
+type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) {
   handle: String!
   projects: [Project!]! @association(type: "memberof", inverse: "members")
   starred: [Project!]! @association(type: "starred", inverse: "starredby")

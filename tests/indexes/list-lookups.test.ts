@@ -11,7 +11,7 @@ type Person @entity(key: "handle", plural: "people") @subject @access(read: ["ev
   age: Int! @index
   isHidden: Boolean! @index
 }
-type Club @entity(key: "name") {
+type Club @entity(key: "name") @access(read: ["everybody"]) {
   name: String!
   members: [Person!]! @association(type: "members", inverse: "memberof")
 }`;

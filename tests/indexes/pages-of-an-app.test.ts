@@ -9,12 +9,12 @@ import { fileLease } from '#server/modules/files/stored-files.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const schema = `
-type Library @entity(key: "name") {
+type Library @entity(key: "name") @access(read: ["everybody"]) {
   name: String!
   shelves: [Shelf!]! @association(type: "has", inverse: "in")
   books: [Book!]! @through(paths: ["shelves.books"])
 }
-type Shelf @entity(key: "name") {
+type Shelf @entity(key: "name") @access(read: ["everybody"]) {
   name: String!
   library: Library @association(type: "in", inverse: "has")
   books: [Book!]! @association(type: "holds", inverse: "on")

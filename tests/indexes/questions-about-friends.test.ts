@@ -6,7 +6,7 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
-type Person @entity(key: "handle", plural: "people") @subject @deny(read: ["blocked", "blockedBy"]) {
+type Person @entity(key: "handle", plural: "people") @subject @deny(read: ["blocked", "blockedBy"]) @access(read: ["everybody"]) {
   handle: String!
   number: Int!
   friends: [Person!]! @association(type: "knows", inverse: "knows")
@@ -14,7 +14,7 @@ type Person @entity(key: "handle", plural: "people") @subject @deny(read: ["bloc
   blockedBy: [Person!]! @association(of: "blocked")
   suggestions: [Person!]! @through(paths: ["friends.friends"], except: ["self", "friends"], width: 500)
 }
-type Event @entity {
+type Event @entity @access(read: ["everybody"]) {
   replies: [Reply!]! @association(of: "event")
 }
 type Reply @entity @access(read: ["mayRead(person)"]) {
@@ -104,21 +104,21 @@ test('mutual friends, friends who go and suggestions follow friendships and bloc
 }, 120_000);
 
 const shelves = `
-type Person @entity(key: "handle") @subject {
+type Person @entity(key: "handle") @subject @access(read: ["everybody"]) {
   handle: String!
   shelves: [Shelf!]!
   books: [Book!]! @through(paths: ["shelves.books"], width: 100)
   library: [Book!]! @through(paths: ["books"], width: 1000)
 }
-type Shelf @entity {
+type Shelf @entity @access(read: ["everybody"]) {
   books: [Book!]! @association(type: "holds", inverse: "heldby")
 }
 type Book @entity @access(read: ["everybody"], where: { a: null, b: null, c: null, d: null }) {
   isNew: Boolean @index
-  a: Person
-  b: Person
-  c: Person
-  d: Person
+  a: Person @association(onDelete: DETACH)
+  b: Person @association(onDelete: DETACH)
+  c: Person @association(onDelete: DETACH)
+  d: Person @association(onDelete: DETACH)
 }`;
 
 // Twice the look-ups would take a query that is within their limit beyond it.

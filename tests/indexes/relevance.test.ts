@@ -6,7 +6,10 @@ import { encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 
 const long = '@constraint(maxLength: 262144)';
-const schemaWith = (body: string, title = '@search(weight: 3)'): string => `extend type User @subject
+const schemaWith = (
+  body: string,
+  title = '@search(weight: 3)',
+): string => `extend type User @subject @access(read: ["everybody"])
   type Article @entity @access(read: ["everybody"], where: { isDraft: { eq: false } }) {
     title: String! ${title}
     body: String ${body}

@@ -7,12 +7,12 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
-type Person @entity(key: "handle") @subject @deny(read: ["blocked"]) {
+type Person @entity(key: "handle") @subject @deny(read: ["blocked"]) @access(read: ["everybody"]) {
   handle: String!
   friends: [Person!]! @association(type: "knows", inverse: "knows")
   blocked: [Person!]! @association(type: "blocks", inverse: "blockedby")
 }
-type Event @entity {
+type Event @entity @access(read: ["everybody"]) {
   replies: [Reply!]! @association(of: "event")
   guests: [Person!]!
 }

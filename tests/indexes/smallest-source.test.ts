@@ -6,8 +6,8 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
 const schema = `
-type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
-type Workspace @entity {
+type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
+type Workspace @entity @access(read: ["everybody"]) {
   people: [Person!]! @association(type: "people", inverse: "worksin")
   channels: [Channel!]! @association(type: "channels", inverse: "channelof")
 }

@@ -150,7 +150,7 @@ test('people do not get the answer that an operator has just got', async () => {
 
 test('a function cannot ask with the rights of a person, and an app keeps its names', async () => {
   const { graph } = await appWith(
-    'extend type User @subject type ExplainedRight { own: Int } extend type Query { why(query: String!): JSON @async }',
+    'extend type User @subject type ExplainedRight { own: Int } extend type Query { why(query: String!): JSON @async @access(call: ["everybody"]) }',
     'export const why = async ({ query }, client) => client.execute(query).catch(({ code }) => code);',
   );
   const created = await graph.mutate<{ createUser: { user: { id: string } } }>(

@@ -10,8 +10,8 @@ import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 
 const served = schemaWith(`
-type Club @entity { color: String @index  members: [Person!]! @association(type: "members", inverse: "in") }
-type Person @entity(key: "name") {
+type Club @entity @access(read: ["everybody"]) { color: String @index  members: [Person!]! @association(type: "members", inverse: "in") }
+type Person @entity(key: "name") @access(read: ["everybody"]) {
   name: String! @subject
   city: String @index
   club: Club @association(type: "in", inverse: "members")

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { appWith, change } from '#tests/functions/app-with-functions.ts';
 
 const schema = `
-  type Person @entity(key: "login", plural: "people") {
+  type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
     login: String! @subject @index
     clubs: [Club!]! @association(of: "members")
     runs: [Run!]! @association(of: "runner")
@@ -12,7 +12,7 @@ const schema = `
     friends: [Person!]! @association(of: "friends") @access(read: ["self", "friends"]) @deny(read: ["muted"])
     news: [Run!]! @through(paths: ["clubs.members.runs"], except: ["muted.runs"]) @access(read: ["self"])
   }
-  type Club @entity(key: "name") {
+  type Club @entity(key: "name") @access(read: ["everybody"]) {
     name: String!
     members: [Person!]!
     parent: Club
@@ -96,14 +96,14 @@ test.for(settings)(
 
 test('a function and a bulk mutation put their caller into the conditions of a step', async () => {
   const { graph } = await appWith(
-    `type Person @entity(key: "login", plural: "people") {
+    `type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
        login: String! @subject
        isLiked: Boolean
        likes: [Person!]!
        likedBy: [Person!]! @association(of: "likes")
        others: [Person!]! @through(paths: "likes(id: { isMe: false })")
      }
-     extend type Mutation { fansOfOthers: Int }`,
+     extend type Mutation { fansOfOthers: Int @access(call: ["everybody"]) }`,
     'export const fansOfOthers = (_, graph) => graph.me.likedBy.where({ others: { some: {} } }).count;',
   );
   const operations = [

@@ -183,7 +183,7 @@ test('a function founds a project in several calls, but gets into no other one',
     `type Person @entity(key: "name") @subject @access(write: ["self"]) { name: String! }
     ${typesWith({})}
     extend type Project @access(create: ["everybody"])
-    extend type Mutation { join(person: ID!, project: ID, moveTo: ID): Boolean }`,
+    extend type Mutation { join(person: ID!, project: ID, moveTo: ID): Boolean @access(call: ["everybody"]) }`,
     `export function join({ person, project, moveTo }, graph) {
       const { id } = graph.createEditor({ person, project: project ?? graph.createProject({}).id });
       if (moveTo) graph.updateEditor({ id, project: moveTo });

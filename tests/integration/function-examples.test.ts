@@ -18,7 +18,7 @@ type Mention @entity { comment: Issue @association(type: "of") person: Person @a
 enum State { GOING WAITING }
 type Event @entity { capacity: Int! rsvps: [Rsvp!]! @association(type: "rsvps", inverse: "to") }
 type Rsvp @entity { state: State! @index }
-extend type Mutation { file: Boolean @visitors fill: [String!]! }`;
+extend type Mutation { file: Boolean @visitors fill: [String!]! @access(call: ["everybody"]) }`;
 
 beforeEach(() => setFunctionTimeLimit());
 

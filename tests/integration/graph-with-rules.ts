@@ -2,7 +2,8 @@ import { onTestFinished } from 'vitest';
 import type { StartOptions } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
-const person = 'type Person @entity(key: "name", plural: "people") @subject @access(write: ["self"]) { name: String! }';
+const person =
+  'type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) { name: String! }';
 
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
 const operationsPerBatch = 250;

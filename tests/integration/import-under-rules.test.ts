@@ -7,13 +7,13 @@ import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
 
 const schema = `
-  type Person @entity(key: "key", plural: "people") @subject {
+  type Person @entity(key: "key", plural: "people") @subject @access(read: ["everybody"]) {
     key: String! @constraint(maxLength: 5)
     blocked: [Person!]! @association(type: "blocks", inverse: "blockedby")
   }
   type Post @entity(key: "key") @was(name: "Article")
     @deny(read: ["author.blocked"])
-    @deny(read: ["everybody"], where: { successors: { some: {} } }) {
+    @deny(read: ["everybody"], where: { successors: { some: {} } }) @access(read: ["everybody"]) {
     key: String! @constraint(maxLength: 5)
     author: Person @association(type: "writtenby", inverse: "wrote") @was(name: "madeby")
     replaces: Post @association(type: "replaces", inverse: "replacedby")

@@ -6,7 +6,7 @@ import type { PlanOfList } from '#server/gateway/context/explain-lists.ts';
 import { appWith, change } from '#tests/functions/app-with-functions.ts';
 
 const schema = `
-  type Person @entity(key: "login", plural: "people") {
+  type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
     login: String! @subject
     projects: [Project!]! @association(type: "joined", inverse: "members")
     notes: [Note!]! @association(type: "wrote", inverse: "author")

@@ -49,7 +49,7 @@ test('a long text is written, read, followed and replaced, within its limit', as
 });
 
 test('the rules of a property hold for its text, and nothing else leads to it', async () => {
-  const types = `extend type User @subject
+  const types = `extend type User @subject @access(read: ["everybody"])
     type Post @entity @access(read: ["everybody"], write: ["everybody"]) { body: ${long} @access(write: []), draft: ${long} @access(read: []) }`;
   const { graph } = await appWith(types, {});
   const id = await create(graph, { body: japanese, draft: longest });

@@ -24,7 +24,7 @@ const schemaWith = (subject: string, fields: string) => `extend schema @strict
     text: String!
     author: Person! @association(onDelete: CASCADE)
   }
-  extend type Mutation { invite(email: String!): Person! add(email: String!): Person! }`;
+  extend type Mutation { invite(email: String!): Person! @access(call: ["everybody"]) add(email: String!): Person! @access(call: ["everybody"]) }`;
 const functions = `
   export const add = ({ email }, { operator }) => operator.createPerson({ email });
   export const invite = ({ email }, { operator }) => operator.person({ email }) ?? operator.createPerson({ email });`;

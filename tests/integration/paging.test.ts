@@ -7,15 +7,15 @@ import { prefixLengthMax } from '#server/gateway/context/edges-after.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
 
 const schema = `
-type Person @entity(key: "name") @subject { name: String! }
-type Chat @entity(key: "name") {
+type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String! }
+type Chat @entity(key: "name") @access(read: ["everybody"]) {
   name: String!
   messages: [Message!]! @association(type: "has", inverse: "in")
   pinned: [Message!]! @association(type: "pins", inverse: "pinnedin")
   saved: [Message!]! @association(type: "saves")
   all: [Message!]! @through(paths: ["messages", "pinned"])
 }
-type Message @entity @deny(read: ["everybody"], where: { rank: { eq: 0 } }) {
+type Message @entity @deny(read: ["everybody"], where: { rank: { eq: 0 } }) @access(read: ["everybody"]) {
   rank: Int! @index
   text: String! @index @search
 }`;

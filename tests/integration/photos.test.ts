@@ -13,8 +13,8 @@ import { animation, download, photo } from '#server/modules/files/testing/photos
 import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const schema = `
-type Person @entity(key: "name") @subject { name: String! posts: [Post!]! @association(type: "posts", inverse: "by") }
-type Post @entity @access(write: ["author"]) {
+type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String! posts: [Post!]! @association(type: "posts", inverse: "by") }
+type Post @entity @access(read: ["everybody"], write: ["author"]) {
   author: Person @association(type: "by", inverse: "posts")
   photo: PrivatePicture @access(read: ["author"]) @was(name: "image")
   album: [PrivatePicture!]

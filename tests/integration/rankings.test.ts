@@ -8,12 +8,12 @@ const types = `
     name: String!
     members: [Person!]! @association(type: "members", inverse: "memberof")
   }
-  type Board @entity(key: "name") {
+  type Board @entity(key: "name") @access(read: ["everybody"]) {
     name: String!
     issues: [Issue!]! @association(type: "shows", inverse: "on")
     all: [Issue!]! @through(paths: ["issues"])
   }
-  type Issue @entity {
+  type Issue @entity @access(read: ["everybody"]) {
     title: String! @search @index
     body: String @search @constraint(maxLength: 100000)
     points: Int @index

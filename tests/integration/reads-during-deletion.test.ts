@@ -12,7 +12,7 @@ const types = `
     posts: [Post!]! @association(type: "wrote", inverse: "by")
     feed: [Post!]! @through(paths: ["posts"])
   }
-  type Group @entity(key: "name") { name: String! members: [Person!]! @association(type: "has", inverse: "isin") }
+  type Group @entity(key: "name") @access(read: ["everybody"]) { name: String! members: [Person!]! @association(type: "has", inverse: "isin") }
   type Post @entity(key: "slug") @access(read: ["group.members"]) @access(read: ["everybody"], where: { group: null }) {
     slug: String!
     text: String! @search(weight: 2)
@@ -21,7 +21,7 @@ const types = `
     group: Group @association(type: "in", inverse: "holds", onDelete: CASCADE)
     quotes: Post @association(type: "quotes", inverse: "quotedby")
   }
-  type Reply @entity(plural: "replies") {
+  type Reply @entity(plural: "replies") @access(read: ["everybody"]) {
     post: Post @association(type: "on", inverse: "replies", onDelete: CASCADE)
     parent: Reply @association(type: "answers", inverse: "answeredby", onDelete: CASCADE)
   }`;

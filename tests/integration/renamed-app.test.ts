@@ -43,7 +43,7 @@ function appNamed({ isRenamed }: { readonly isRenamed: boolean }): readonly [sch
       ${n('seconds')}: Int! ${was('seconds')}
       album: ${n('Album')} @association(type: "heldby", inverse: "${n('holds')}")
     }
-    extend type Mutation { join(name: String!): ${n('Member')}!  record(seconds: Int!): [${n('Album')}!]!  tell: Boolean }`;
+    extend type Mutation { join(name: String!): ${n('Member')}! @access(call: ["everybody"])  record(seconds: Int!): [${n('Album')}!]! @access(call: ["everybody"])  tell: Boolean @access(call: ["everybody"]) }`;
   const functions = `
     export const join = ({ name }, graph) => graph.create${n('Member')}({ ${n('login')}: name });
     export const record = ({ seconds }, graph) => {

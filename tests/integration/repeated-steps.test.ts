@@ -176,7 +176,7 @@ test('functions, triggers and imports make no such chain either', async () => {
     type Person @entity(key: "name") @subject { name: String! }
     type Club @entity(key: "name") @access(read: ["parent+.admins"]) { name: String!, parent: Club, admins: [Person!]! }
     type Loop @entity { club: Club! }
-    extend type Mutation { loop(club: ID!): Boolean }`;
+    extend type Mutation { loop(club: ID!): Boolean @access(call: ["everybody"]) }`;
   const functions = `
     export const loop = ({ club }, graph) => void graph.updateClub({ id: club, parent: club });
     export const Loop = ({ club }, _, { operator }) => void operator.updateClub({ id: club, parent: club });`;

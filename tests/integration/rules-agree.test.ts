@@ -25,7 +25,7 @@ describe.each([
     const types = `
       union Topic = Person | Tool
       type Tool @entity @access(read: []) @access(where: { size: { lt: 7 } }, update: ["signedIn"]) { size: Int @index }
-      type Loan @entity { topic: Topic @access(read: ["mayUpdate(target)"]) }`;
+      type Loan @entity @access(read: ["everybody"]) { topic: Topic @access(read: ["mayUpdate(target)"]) }`;
     const { graph, people, write } = await startWithRules(types, { env });
     const [ada, bob] = await people('ada', 'bob');
     const [tool] = await write({ createTool: { size: 1 } });
@@ -76,8 +76,8 @@ describe.each([
   test('a path follows all entries of each list', async () => {
     const { graph, people, write, writeMany } = await startWithRules(
       `
-    type Team @entity { members: [Person!]! @association(type: "has", inverse: "isin") }
-    type Firm @entity { teams: [Team!]! @association(type: "teams", inverse: "teamof") }
+    type Team @entity @access(read: ["everybody"]) { members: [Person!]! @association(type: "has", inverse: "isin") }
+    type Firm @entity @access(read: ["everybody"]) { teams: [Team!]! @association(type: "teams", inverse: "teamof") }
     type Doc @entity @access(read: ["firms.teams.members"]) { price: Int @index firms: [Firm!]! @association(type: "shared", inverse: "docs") }`,
       { env },
     );
@@ -132,7 +132,7 @@ test('many counts are exact, and conditions work on a list of any length', async
       family: [Person!]! @association(type: "family", inverse: "family")
       tags: [Tag!]! @through(paths: ["notes.tag"])
     }
-    type Tag @entity { notes: [Note!]! @association(type: "tags", inverse: "tagged") }
+    type Tag @entity @access(read: ["everybody"]) { notes: [Note!]! @association(type: "tags", inverse: "tagged") }
     type Note @entity @access(read: ["author", "author.approved", "author.family"])
       @access(read: ["everybody"], where: { stars: { gt: 0 }, author: { isPrivate: { eq: false } }, tag: {} }) {
       stars: Int @index

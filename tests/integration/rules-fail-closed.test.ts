@@ -7,7 +7,7 @@ const forum = `
     blocked: [Person!]! @association(type: "blocks", inverse: "blockedby") @access(add: ["self"], remove: ["self"])
     likes: [Post!]! @association(type: "likes", inverse: "likedby") @access(add: ["self"], remove: ["self"])
   }
-  type Group @entity { members: [Person!]! @association(type: "members", inverse: "memberof") }
+  type Group @entity @access(read: ["everybody"]) { members: [Person!]! @association(type: "members", inverse: "memberof") }
   type Post @entity @access(read: ["group.members"], write: ["author", "group.members"])
     @access(read: ["everybody"], where: { group: null }) @deny(read: ["author.blocked"]) {
     text: String @search
@@ -63,11 +63,11 @@ test.each(['Group', 'Person'])(
 test('a deletion that lifts a ban does not show what it deletes', async () => {
   const { graph, people, write, writeMany } = await startWithRules(`
     extend type Person { bans: [Group!]! @association(type: "bannedfrom", inverse: "bans") @access(add: [], remove: []) }
-    type Group @entity { name: String }
-    type Post @entity @deny(caller: { bans: { some: {} } }, read: ["everybody"]) {
+    type Group @entity @access(read: ["everybody"]) { name: String }
+    type Post @entity @deny(caller: { bans: { some: {} } }, read: ["everybody"]) @access(read: ["everybody"]) {
       group: Group! @association(type: "postedin", inverse: "posts", onDelete: CASCADE)
     }
-    type Comment @entity { post: Post! @association(type: "on", inverse: "comments", onDelete: CASCADE) }`);
+    type Comment @entity @access(read: ["everybody"]) { post: Post! @association(type: "on", inverse: "comments", onDelete: CASCADE) }`);
   const [eve] = await people('eve');
   const [group] = await write({ createGroup: {} }, { updatePerson: { id: eve, bans: { connect: ['#0'] } } });
   const posts = await writeMany(70, () => ({ createPost: { group } }));
@@ -83,13 +83,13 @@ test('a deletion that lifts a ban does not show what it deletes', async () => {
 
 test('an entity that a deletion makes visible shows nothing that goes with what is deleted', async () => {
   const { graph, people, replay, write, writeMany } = await startWithRules(`
-    type Case @entity { name: String }
-    type Hearing @entity {
+    type Case @entity @access(read: ["everybody"]) { name: String }
+    type Hearing @entity @access(read: ["everybody"]) {
       case: Case! @association(type: "of", inverse: "hearings", onDelete: CASCADE)
       judge: Person @association(type: "ledby", inverse: "leads")
       witness: Witness @association(type: "hears", inverse: "heardin")
     }
-    type Record @entity { hearing: Hearing! @association(type: "records", inverse: "recordedin", onDelete: CASCADE) }
+    type Record @entity @access(read: ["everybody"]) { hearing: Hearing! @association(type: "records", inverse: "recordedin", onDelete: CASCADE) }
     type Witness @entity(plural: "witnesses") @access(read: ["everybody"], where: { shieldedIn: null }) {
       address: String @access(read: ["hearings.judge"])
       shieldedIn: Case @association(type: "shieldedin", inverse: "shields")
@@ -150,7 +150,7 @@ test('the removal of an entity does not reveal what its properties have hidden',
 
 test('a replay leaves out what came and went while it was hidden', async () => {
   const { replay, write } = await startWithRules(`
-    type Club @entity { name: String }
+    type Club @entity @access(read: ["everybody"]) { name: String }
     extend type Person {
       isDiscreet: Boolean! @default(value: false) @index
       clubs: [Club!]! @association(type: "joined", inverse: "members") @deny(read: ["everybody"], where: { isDiscreet: { eq: true } })
@@ -214,7 +214,7 @@ test('within a nested condition, the rule of a list still sees a hidden property
       likes: [Club!]! @association(type: "likes", inverse: "likedby")
         @deny(where: { isShy: { eq: true } }, read: ["everybody"])
     }
-    type Club @entity { name: String! founder: Person @association(type: "foundedby", inverse: "founded") }`);
+    type Club @entity @access(read: ["everybody"]) { name: String! founder: Person @association(type: "foundedby", inverse: "founded") }`);
   for (const name of ['shy', 'open'])
     await write(
       { createPerson: { name, isShy: name === 'shy' } },
@@ -227,11 +227,11 @@ test('within a nested condition, the rule of a list still sees a hidden property
 
 test('an association that goes with a large deletion is not shown because that also removes what hid it', async () => {
   const { graph, people, replay, write, writeMany } = await startWithRules(`
-    type Shelf @entity {
+    type Shelf @entity @access(read: ["everybody"]) {
       keeper: Person @association(type: "keptby", inverse: "keeps")
       books: [Book!]! @association(type: "holds", inverse: "on") @access(read: ["everybody"], where: { keeper: null })
     }
-    type Book @entity { owner: Person @association(type: "ownedby", inverse: "owns", onDelete: CASCADE) }`);
+    type Book @entity @access(read: ["everybody"]) { owner: Person @association(type: "ownedby", inverse: "owns", onDelete: CASCADE) }`);
   const [ada] = await people('ada');
   const books = await writeMany(120, () => ({ createBook: { owner: ada } }));
   const [shelf, last] = await write({ createShelf: { keeper: ada, books } }, { createBook: {} });

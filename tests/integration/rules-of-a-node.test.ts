@@ -5,15 +5,15 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { decodeFindCursor } from '#server/graph/query/word-search.ts';
 
 const schema = `
-  type Person @entity(key: "handle", plural: "people") @subject @access(write: ["self"]) {
+  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
     handle: String!
     bio: String
     salary: Int @index @access(read: ["self"])
   }
-  type Tag @entity {
+  type Tag @entity @access(read: ["everybody"]) {
     notes: [Note!]! @association(type: "tags", inverse: "tagged")
   }
-  type Loan @entity {
+  type Loan @entity @access(read: ["everybody"]) {
     borrower: Person! @association(type: "borrowedby", inverse: "borrows")
   }
   type Note @entity @access(read: ["owner"], write: ["owner"]) {

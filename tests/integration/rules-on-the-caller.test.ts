@@ -8,30 +8,30 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
 const moderator = 'caller: { isModerator: { eq: true } }';
 const schema = `
-  type Person @entity(key: "handle", plural: "people") @subject @access(write: ["self"], update: ["self"]) @access(update: ["everybody"], ${moderator}) {
+  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"], update: ["self"]) @access(update: ["everybody"], ${moderator}) {
     handle: String!
     isModerator: Boolean! @default(value: false) @index @access(write: ["everybody"], ${moderator})
     isBanned: Boolean! @default(value: false) @index @access(write: ["everybody"], ${moderator})
     strikes: [Strike!]! @association(type: "got", inverse: "against")
   }
-  type Strike @entity @access(write: []) {
+  type Strike @entity @access(read: ["everybody"], write: []) {
     person: Person @association(type: "against", inverse: "got")
   }
   type Report @entity @access(read: ["author"], write: ["author"]) @access(read: ["everybody"], ${moderator}) {
     text: String @search
     author: Person! @association(type: "reportedby", inverse: "reported")
   }
-  type Post @entity @deny(read: ["everybody"], caller: { strikes: { some: {} } }) {
+  type Post @entity @deny(read: ["everybody"], caller: { strikes: { some: {} } }) @access(read: ["everybody"]) {
     text: String
     editorId: ID @index
     likedBy: [Person!]! @association(type: "likedby", inverse: "liked") @access(add: ["target"], remove: ["target"])
   }
-  type Offer @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) {
+  type Offer @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) @access(read: ["everybody"]) {
     text: String
   }
   extend type Mutation @deny(caller: { isBanned: { eq: true } }) {
     announce: Boolean @access(${moderator})
-    wave: Boolean
+    wave: Boolean @access(call: ["everybody"])
   }`;
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
 const forbidden = { code: 'FORBIDDEN' };

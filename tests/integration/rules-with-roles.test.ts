@@ -54,7 +54,7 @@ test.each(['', unique])(
 );
 
 test('a denial of an association holds for a person who signs up in the same batch', async () => {
-  const { write, tryAs } = await startWithRules(`type Club @entity {
+  const { write, tryAs } = await startWithRules(`type Club @entity @access(read: ["everybody"]) {
     isClosed: Boolean! @index
     members: [Person!]! @association(type: "has", inverse: "isin")
       @access(add: ["target"]) @deny(add: ["everybody"], where: { isClosed: { eq: true } })
@@ -67,7 +67,7 @@ test('a denial of an association holds for a person who signs up in the same bat
 
 test.each(['', '@async'])('call says who may call a function %s', async (directive) => {
   const { graph } = await appWith(
-    `extend type User @subject extend type Mutation {
+    `extend type User @subject @access(read: ["everybody"]) extend type Mutation {
       open: Boolean ${directive} @visitors @access(call: ["everybody"])
       personal: Boolean ${directive} @visitors @access(call: ["signedIn"])
       internal: Boolean ${directive} @access(call: [])

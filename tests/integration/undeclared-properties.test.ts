@@ -106,7 +106,7 @@ test('removed properties are hidden, listed by check, and purged from all tables
 
 test('an import names its undeclared columns, and functions do not get them', { timeout }, async () => {
   const { graph, folder } = await appWith(
-    `${schemaOf()} extend type Mutation { look(asOperator: Boolean!): String }`,
+    `${schemaOf()} extend type Mutation { look(asOperator: Boolean!): String @access(call: ["everybody"]) }`,
     `export function look({ asOperator }, graph) {
       const seen = asOperator ? graph.operator : graph;
       const ada = seen.person({ handle: 'ada' });

@@ -9,9 +9,9 @@ import { openBackupRows } from '#server/store/backup-rows.ts';
 import { archiveSite } from '#tests/support/archive-site.ts';
 
 const schema = `
-extend type User @subject
-type Realm @entity(key: "name") { name: String! @index }
-type Circle @entity {
+extend type User @subject @access(read: ["everybody"])
+type Realm @entity(key: "name") @access(read: ["everybody"]) { name: String! @index }
+type Circle @entity @access(read: ["everybody"]) {
   name: String!
   realm: Realm @association(type: "partof", inverse: "parts")
   banned: [User!]! @association(type: "bans", inverse: "bannedin")
@@ -24,41 +24,41 @@ type Post @entity
   name: String!
   circle: Circle @association(type: "in", inverse: "has")
 }
-type Expulsion @entity {
+type Expulsion @entity @access(read: ["everybody"]) {
   name: String
   circle: Circle! @association(type: "from", inverse: "expels", onDelete: CASCADE)
   person: User! @association(type: "of", inverse: "expelled", onDelete: CASCADE)
 }
-type Note @entity {
+type Note @entity @access(read: ["everybody"]) {
   name: String
   realm: Realm @association(type: "about", inverse: "notes")
   writer: User @association(type: "by", inverse: "noted") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
-type Paper @entity {
+type Paper @entity @access(read: ["everybody"]) {
   name: String
   realm: Realm @association(type: "on", inverse: "papers")
   writer: User @association(type: "writtenby", inverse: "wrote") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
   reviewer: User @association(type: "reviewedby", inverse: "reviews") @deny(read: ["writer"])
 }
-type Memo @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["topic"]) {
+type Memo @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["topic"]) @access(read: ["everybody"]) {
   name: String
   realm: Realm @association(type: "filedin", inverse: "memos")
   topic: User @association(type: "concerns", inverse: "topicof") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
-type Poll @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["candidates"]) {
+type Poll @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["candidates"]) @access(read: ["everybody"]) {
   name: String
   realm: Realm @association(type: "heldin", inverse: "polled")
   candidates: [User!]! @association(type: "nominates", inverse: "nominated")
 }
-type Court @entity { name: String }
+type Court @entity @access(read: ["everybody"]) { name: String }
 extend type User { barredBy: [Court!]! @association(type: "barredby", inverse: "bars") @access(add: [], remove: []) }
-type Verdict @entity @deny(caller: { barredBy: { some: {} } }, read: ["everybody"]) { name: String }
-type Task @entity @deny(read: ["everybody"], where: { waitsFor: { some: {} } }) {
+type Verdict @entity @deny(caller: { barredBy: { some: {} } }, read: ["everybody"]) @access(read: ["everybody"]) { name: String }
+type Task @entity @deny(read: ["everybody"], where: { waitsFor: { some: {} } }) @access(read: ["everybody"]) {
   name: String!
   waitsFor: [Task!]! @association(type: "awaits", inverse: "holds")
 }
-type Shop @entity { name: String! manager: Clerk! @association(type: "ledby", inverse: "leads", onDelete: CASCADE) }
-type Clerk @entity { name: String! shop: Shop! @association(type: "worksat", inverse: "employs", onDelete: CASCADE) }`;
+type Shop @entity @access(read: ["everybody"]) { name: String! manager: Clerk! @association(type: "ledby", inverse: "leads", onDelete: CASCADE) }
+type Clerk @entity @access(read: ["everybody"]) { name: String! shop: Shop! @association(type: "worksat", inverse: "employs", onDelete: CASCADE) }`;
 
 const people = (count: number): string[] => Array.from({ length: count }, (_, nth) => `User p${nth}`);
 

@@ -142,7 +142,10 @@ describePage('docs/reference/command-line.md', (page) => {
   test('starts with every option of up, and a node by itself', async () => {
     const machine = await newMachine();
     const { line, plain } = commandsOf(page, machine, used);
-    machine.write('shop.graphql', 'type Customer @entity(key: "mail") @subject { mail: String! }');
+    machine.write(
+      'shop.graphql',
+      'type Customer @entity(key: "mail") @subject @access(read: ["everybody"]) { mail: String! }',
+    );
     const values = {
       DIR: 'shop',
       FOLDER: 'dist',

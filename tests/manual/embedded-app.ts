@@ -45,7 +45,7 @@ function writer(client: Writer) {
 /** The schema that the blocks of docs/types.md add up to, before its last chapter changes it. */
 export function marketplaceOf(page: Page): string {
   const parts = [
-    '@strict',
+    '@accounts',
     'enum Condition',
     'isSold:',
     'type Offer',

@@ -6,7 +6,7 @@ import { describePage } from './page.ts';
 
 describePage('docs/friends.md', (page) => {
   const parts = [
-    '@strict',
+    '@accounts',
     'enum Friendship',
     '@through(paths: ["friends.friends"]',
     'type Event',

@@ -32,20 +32,20 @@ import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
 const types = `
-  extend type User @subject { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
-  type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
+  extend type User @subject @access(read: ["everybody"]) { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
+  type Club @entity @access(read: ["everybody"]) { admin: User @association(type: "ledby", inverse: "leads") }
   type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
   type Box @entity @access(read: ["everybody"], where: { beads: { none: { isRed: { eq: true } } } }) {
     beads: [Bead!]! @association(type: "holds", inverse: "heldby")
   }
-  type Bead @entity { isRed: Boolean @index, box: Box @association(type: "heldby", inverse: "holds") }
-  type Note @entity { code: String @unique, words: String @search, batch: Int @index }
-  type Grain @entity { kind: String @index @search }
-  type Shelf @entity(plural: "shelves") {
+  type Bead @entity @access(read: ["everybody"]) { isRed: Boolean @index, box: Box @association(type: "heldby", inverse: "holds") }
+  type Note @entity @access(read: ["everybody"]) { code: String @unique, words: String @search, batch: Int @index }
+  type Grain @entity @access(read: ["everybody"]) { kind: String @index @search }
+  type Shelf @entity(plural: "shelves") @access(read: ["everybody"]) {
     a: String @index, b: Int @index, c: Int @index, d: Int @index, e: Int @index
     above: Shelf @association(type: "below", inverse: "above")
   }
-  extend type Mutation { run(code: String!, padding: [String!]): [Note!] }`;
+  extend type Mutation { run(code: String!, padding: [String!]): [Note!] @access(call: ["everybody"]) }`;
 const functions = `
   export const run = ({ code }, graph) => new Function('graph', 'hold', code)(graph, hold) ?? [];
   export async function hold() { console.log('a job has begun'); await new Promise((done) => setTimeout(done, 50_000)); }`;

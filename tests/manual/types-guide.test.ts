@@ -122,7 +122,7 @@ describePage('docs/types.md', (page) => {
 describePage('docs/from-sql.md', (page) => {
   test('people have only their own notes', async () => {
     page.notRun('needs Supabase', 'create table notes');
-    const [withPerson] = new Page('docs/types.md').take('@strict').split('type Listing');
+    const [withPerson] = new Page('docs/types.md').take('@accounts').split('type Listing');
     const { person, operator, graph } = await startApp(withPerson + page.take('type Note'));
     const [ada, bob] = [await person('ada'), await person('bob')];
     const write = (who: typeof ada, text: string) => codeOf(who.create('Note', { text, author: ada.id }));

@@ -47,7 +47,7 @@ describePage('docs/reference/types.md', (page) => {
   test('refuses a gained right, until it is accepted', async () => {
     const machine = await newMachine();
     const schema = (where: string, field = '') => `enum Profile { PUBLIC PRIVATE }
-      type Person @entity(key: "name") @subject { name: String! isPrivate: Boolean @index ${field} }
+      type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String! isPrivate: Boolean @index ${field} }
       type Post @entity @access(read: ["everybody"], where: { author: { ${where} } }) { author: Person }`;
     machine.write('instaface.graphql', schema('isPrivate: { eq: false }'));
     const up = await machine.up();
@@ -74,8 +74,10 @@ describePage('docs/reference/types.md', (page) => {
 
   test('refuses a forgotten @was, until the data is given up', async () => {
     const machine = await newMachine();
-    const schema = (list: string) => `type Person @entity(key: "name") @subject { name: String! ${list}: [Person!]! }
-      type Note @entity @deny(read: ["author.${list}"]) { author: Person }`;
+    const schema = (
+      list: string,
+    ) => `type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String! ${list}: [Person!]! }
+      type Note @entity @deny(read: ["author.${list}"]) @access(read: ["everybody"]) { author: Person }`;
     machine.write('instaface.graphql', schema('blocked'));
     const up = await machine.up();
     await machine.create('Person', { name: 'ada', blocked: [await machine.create('Person', { name: 'eve' })] });

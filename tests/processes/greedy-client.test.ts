@@ -16,16 +16,16 @@ import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 
 const schema = `
-  type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
-  type Note @entity { isMailed: Boolean, takesMs: Int, picture: Picture }
-  type Row @entity {
+  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
+  type Note @entity @access(read: ["everybody"]) { isMailed: Boolean, takesMs: Int, picture: Picture }
+  type Row @entity @access(read: ["everybody"]) {
     size: Int! @index
     owner: Person @association(type: "ownedby", inverse: "owns", onDelete: CASCADE)
   }
   extend type Person { rows: [Row!]! @association(type: "owns", inverse: "ownedby") }
-  type Essay @entity { body: String! @constraint(maxLength: 200000) }
-  extend type Query { work(how: String): Int @async }
-  extend type Mutation { send(count: Int!, how: String): Note! }`;
+  type Essay @entity @access(read: ["everybody"]) { body: String! @constraint(maxLength: 200000) }
+  extend type Query { work(how: String): Int @async @access(call: ["everybody"]) }
+  extend type Mutation { send(count: Int!, how: String): Note! @access(call: ["everybody"]) }`;
 
 const functions = `
   const act = async (how) => {

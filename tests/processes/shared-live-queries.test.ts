@@ -10,8 +10,8 @@ import { metricOf } from '#tests/support/cluster/preloading.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const types = `
-  type Person @entity(key: "name") @subject { name: String!  club: Club @association(type: "in", inverse: "has") }
-  type Club @entity { members: [Person!]! @association(type: "has", inverse: "in") }
+  type Person @entity(key: "name") @subject @access(read: ["everybody"]) { name: String!  club: Club @association(type: "in", inverse: "has") }
+  type Club @entity @access(read: ["everybody"]) { members: [Person!]! @association(type: "has", inverse: "in") }
   type Note @entity @access(read: ["club.members"]) { text: String  club: Club @association(type: "of", inverse: "keeps") }`;
 const clubs = ['chess', 'choir'] as const;
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';

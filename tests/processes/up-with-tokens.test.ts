@@ -39,7 +39,7 @@ test('the demo graph and the bot of `up` need no INSTAFACE_TOKEN', async () => {
 });
 
 const diaries = `
-  type Member @entity(key: "name") @access(write: ["self"]) { name: String! @subject, mail: String! @access(read: ["self"]) }
+  type Member @entity(key: "name") @access(read: ["everybody"], write: ["self"]) { name: String! @subject, mail: String! @access(read: ["self"]) }
   type Diary @entity @access(read: ["owner"], write: ["owner"]) { text: String!, owner: Member! @association(type: "keptby", inverse: "keeps") }`;
 
 test('commands operate a cluster of `up --accounts` by its folder', { timeout: 4 * startMsMax }, async () => {

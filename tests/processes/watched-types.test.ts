@@ -167,7 +167,7 @@ test(
   { timeout: 4 * boundMs },
   async () => {
     const schema = (readers: string) => `${tool('@subject')} extend type Tool @access(read: ["${readers}"])
-    extend type Mutation { redeem: Boolean queue: Boolean large: String @async }`;
+    extend type Mutation { redeem: Boolean @access(call: ["everybody"]) queue: Boolean @access(call: ["everybody"]) large: String @async @access(call: ["everybody"]) }`;
     const functions = `export const routes = { hook: { method: 'GET', path: '/api/hook' } };
     export const redeem = () => null.coupon;
     export const queue = (_, graph) => void graph.later(mail, {});

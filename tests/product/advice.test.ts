@@ -2,7 +2,7 @@
 // Method: the symbolic graphs are stored on a node in memory, and the real evaluation decides their changes, before and after the words of the advice are applied.
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import {
   creating,
   deleting,
@@ -47,13 +47,13 @@ const schemas = [
 const seen = { holes: 0, uses: 0, plans: 0, commands: 0 };
 
 test.for(schemas)('the advice for %s', async ([, text]) => {
-  const schema = withEscalations(readDeclarations({ text, modules }));
+  const schema = withAllFindings(readDeclarations({ text, modules }));
   const uses = schema.escalations.size === 0 ? [] : await usesOf(schema, hasOneGrant);
   for (const [warning, finding] of schema.escalations) {
     const advice = adviceIn(warning);
     const edited = applyAdvice(text, advice);
     const context = `${warning}\n${edited}`;
-    const fixed = edited === null ? null : withEscalations(readDeclarations({ text: edited, modules }));
+    const fixed = edited === null ? null : withAllFindings(readDeclarations({ text: edited, modules }));
     const { way, change, place, who, privilege } = finding;
     if (way && change) expect(await new RealGraph(schema).attempt(way), context).toBe('done');
     if (fixed === null) continue;
@@ -85,7 +85,7 @@ test.for(schemas)('the advice for %s', async ([, text]) => {
 });
 
 test.for(schemas.filter((_, nth) => nth % 3 === 0))('the plans of a stranger in %s', async ([, text]) => {
-  const schema = withEscalations(readDeclarations({ text, modules }));
+  const schema = withAllFindings(readDeclarations({ text, modules }));
   const search = new Search(schema.declarations, { stepsMax: 300_000, reusesEntries: true });
   for (let changes = 0; changes <= changesMax; changes++)
     for (const goal of goalsIn(search.empty))

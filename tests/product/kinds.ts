@@ -8,7 +8,7 @@ export const kinds = {
     'accounts',
     'no accounts',
     'no rules',
-    'a strict schema',
+    'a schema with forgotten grants',
     'named rights',
     'a key',
     'a unique property',

@@ -3,7 +3,7 @@
 import { Kind, parse, print, visit } from 'graphql';
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
@@ -52,7 +52,7 @@ test.for(schemas.map((each, seed) => [...each, seed] as const))('%s', ([, sdl, s
 });
 
 function resultsOf(text: string) {
-  const schema = withEscalations(readNodeSchema({ social: false, functions: '' }, text));
+  const schema = withAllFindings(readNodeSchema({ social: false, functions: '' }, text));
   // Longer names move the lines.
   const warnings = schema.warnings.map((warning) => warning.replace(/^schema:\d+/, ''));
   return { warnings, exposure: exposureOf({ ...schema, triggerOf: () => undefined }) };

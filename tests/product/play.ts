@@ -255,7 +255,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     accounts: app.hasAccounts,
     'no accounts': !app.hasAccounts,
     'no rules': !app.hasRules,
-    'a strict schema': app.isStrict,
+    'a schema with forgotten grants': app.forgetsGrants,
     'named rights': app.types.some(({ named }) => named !== undefined),
     'a key': app.types.some(({ key }) => key === 'code'),
     'a unique property': properties.some(({ isUnique }) => isUnique),

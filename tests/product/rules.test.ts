@@ -1,4 +1,4 @@
-// Goal: rules decide as the model does, their explanations agree, and a strict schema without one of its grants gives nobody more.
+// Goal: rules decide as the model does, their explanations agree, and a schema without one of its grants gives nobody more.
 // Method: random apps on a gateway over a node in memory. Without a cluster, this tries far more schemas than `product.test.ts`.
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
@@ -95,7 +95,7 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   if (draws.hasPrivateDefaults) await trial.checkPrivateValues(draws.aside);
   await trial.checkExclusions(draws.aside);
   if (draws.hasPathConditions) await trial.checkFarConditions(draws.aside);
-  const fewer = app.isStrict ? withoutOneGrant(draws, app) : undefined;
+  const fewer = withoutOneGrant(draws, app);
   if (fewer === undefined) return;
   trial.deploy(fewer);
   expect((await trial.checkRights()).difference(rights)).toEqual(new Set());

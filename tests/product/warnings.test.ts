@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import type { ExplainedRight } from '#schema/generated/server.ts';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
@@ -21,7 +21,7 @@ const seen = { silent: 0, exploited: 0 };
 test.for(seeds)('seed %i', async (seed) => {
   const draws = new Draws(seed, 0);
   const text = drawGroupRules(draws);
-  const read = withEscalations(readDeclarations({ text, modules }));
+  const read = withAllFindings(readDeclarations({ text, modules }));
   const gateway = new TestGateway({ schema: executableSchema({ ...read, modules }), declarations: read.declarations });
   const { accepted, gained } = await tryAsStranger(gateway, draws);
   // A warning of another kind, such as of a hidden end, does not excuse a gain.

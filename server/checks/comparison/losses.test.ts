@@ -12,7 +12,7 @@ import {
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
 function schemaWith(flag: string, list: string): Declarations {
-  const text = `type Person @entity(key: "name") @subject @deny(read: ["${list}"], where: { ${flag}: { eq: true } }) {
+  const text = `type Person @entity(key: "name") @subject @access(read: ["everybody"]) @deny(read: ["${list}"], where: { ${flag}: { eq: true } }) {
     name: String! ${flag}: Boolean @default(value: false) @index ${list}: [Person!]! }`;
   return readNodeSchema({ social: false }, text).declarations;
 }
@@ -36,17 +36,4 @@ test('both schemas of a rolling change start, until all nodes have the new one',
     for (const own of [before, after]) expect(suspected(own, record)).toEqual(new Set());
   expect(recordRuleInputs(mixed, after, false)).toBe(mixed);
   expect(suspected(before, recordRuleInputs(mixed, after, true))).toEqual(new Set(['Person.foes', 'Person.isCoy']));
-});
-
-test('a refusal names the rule that reads something new', () => {
-  const parse = (more: string, fields: string): Declarations => {
-    const text = `type Person @entity(key: "name") @subject @access(read: ["helpers"], write: ["helpers"]) ${more} {
-      name: String! helpers: [Person!]! ${fields} }`;
-    return readNodeSchema({ social: false }, text).declarations;
-  };
-  // Without `@strict`, the grant to delete replaces that of `write`.
-  const former = parse('@access(read: ["self"], delete: ["self"], where: { age: { eq: 1 } })', 'age: Int @index');
-  expect(possibleLosses(parse('', ''), recordRuleInputs(emptyStoredSchema, former, true))).toMatchObject([
-    { message: expect.stringMatching(/^the rule to delete Person .* depends on Person.helpers/) },
-  ]);
 });

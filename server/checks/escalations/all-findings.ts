@@ -2,6 +2,7 @@ import { blockedRoles, shedEntries } from './bans.ts';
 import { upwardCascades } from './cascades.ts';
 import type { Finding } from './finding.ts';
 import { forgedAuthors, misplacedEntities } from './foreign-writes.ts';
+import { publicFiles, publishingDeletions } from './leaks.ts';
 import { hiddenEnds, otherEntries } from './loose-ends.ts';
 import { escalatedRights, escalatedRoles } from './own-escalations.ts';
 import { rightsIn } from './rights.ts';
@@ -20,6 +21,8 @@ export function findingsOf(search: Search): readonly Finding[] {
     blockedRoles,
     hiddenEnds,
     upwardCascades,
+    publishingDeletions,
+    publicFiles,
   ];
   return finders.flatMap((find) => [...find(search, rights)]);
 }

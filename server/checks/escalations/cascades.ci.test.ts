@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { withPeople } from '#server/declarations/testing/rule-designs.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
-import { withEscalations } from './warn-of-escalations.ts';
+import { withAllFindings } from './testing/findings.ts';
 
 const cascade = '@association(onDelete: CASCADE)';
 const ownedBy = (path: string): string => `@entity @access(read: ["everybody"], write: ["${path}"])`;
@@ -18,7 +18,7 @@ const ordinary = `
   type Report ${ownedBy('person')} { person: Person ${fixed} post: Post ${cascade} club: Club ${cascade} }`;
 
 function warningsWith(more: string): readonly string[] {
-  return withEscalations(readNodeSchema({ social: false }, withPeople(`${more}${ordinary}`))).warnings;
+  return withAllFindings(readNodeSchema({ social: false }, withPeople(`${more}${ordinary}`))).warnings;
 }
 
 test.each([

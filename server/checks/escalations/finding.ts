@@ -19,6 +19,10 @@ export interface Finding {
   readonly edits: (holes: readonly Way[]) => readonly Edit[];
   /** What to read if no edit passes its trial. */
   readonly recipe: keyof typeof recipes;
+  /** It leaks and loses nothing, so the schema starts with it. */
+  readonly isHarmless?: true;
+  /** A stated `onDelete: DETACH` at its place accepts it, as `@intended` does. */
+  readonly isEndedByDetach?: true;
   /** Says what is probably meant, before the link to the recipe. */
   readonly hint?: string;
   /** For whom an edit may stop this kind of change. Default: for those with the same grant. */

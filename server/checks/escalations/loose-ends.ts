@@ -75,6 +75,7 @@ export function* hiddenEnds(search: Search): Generator<Finding> {
             place,
             who,
             privilege: 'get NOT_FOUND',
+            isHarmless: true,
             action: `"${who}" may read ${name} while the ${end} of the required ${place} is hidden from them`,
             recipe: 'reading',
             hint: 'replace its ! with @constraint(required: true), and they get null',

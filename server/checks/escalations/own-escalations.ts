@@ -2,7 +2,7 @@
 import { declaredInverse } from '#server/graph/declarations.ts';
 import { clausesOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { creating, deleting, linking, setting, waysToMake } from './changes.ts';
+import { creating, deleting, linking, setting, waysToMake, type Change } from './changes.ts';
 import { allows, grants, needsRole, ofEntity, type Demand } from './demands.ts';
 import { whoAfterwards, whoIn, type Finding } from './finding.ts';
 import { fixOfChange, fixOfOwnInvitation } from './fixes.ts';
@@ -17,7 +17,7 @@ import {
 } from './ordinary.ts';
 import { entryTypes, holderOf, pathOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
-import { holds, isClient, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
+import { holds, isClient, reversed, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
 
 const recipeOfAct = {
   create: 'groups',
@@ -36,7 +36,8 @@ export function* escalatedRights(search: Search, rights: readonly Right[]): Gene
       if (clause === undefined || clausesOf(right.rule).every(({ isBuiltIn }) => isBuiltIn)) continue;
       if (search.isCut) return;
       for (const attempt of attemptsAt(search, right, goal)) {
-        if (!isAboutRight(attempt, right, clause) || isOwnObstacle(attempt)) continue;
+        if (!isAboutRight(attempt, right, clause) || isOwnObstacle(attempt) || takesAlong(attempt.change, right.at))
+          continue;
         const { change, scope } = attempt;
         const isIdle = (way: Way): boolean =>
           allows(way, { ...right, time: 'before' }) ||
@@ -69,6 +70,13 @@ export function* escalatedRights(search: Search, rights: readonly Right[]): Gene
         }
       }
     }
+}
+
+/** Whether the change is a deletion that deletes this entity too, or that this entity prevents. */
+function takesAlong({ start }: Change, entity: SymbolicEntity): boolean {
+  return start.edges
+    .flatMap((edge) => [edge, reversed(start.declarations, edge)])
+    .some((edge) => edge?.from === entity && edge.to === start.only.before && edge.association.onDelete !== undefined);
 }
 
 function stoppedFor(way: Way, attempt: Attempt, { right, at }: Right): Finding['stoppedFor'] {

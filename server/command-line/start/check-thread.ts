@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parentPort } from 'node:worker_threads';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { refuseEscalations } from '#server/checks/escalations/check-escalations.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
@@ -25,7 +25,8 @@ const check: CheckCalls['check'] = (urls) =>
   orErrors(async () => {
     const own = ownSchemaOf({ flags: {}, env: process.env });
     last = { own };
-    const schema = (last.schema = withEscalations(readNodeSchema(own)));
+    last.schema = readNodeSchema(own);
+    const schema = refuseEscalations(last.schema);
     // The functions may import this file.
     if (own.functions !== undefined && !existsSync(join(dirname(own.functions), functionTypesFile)))
       await writeTypes(own, { schema });

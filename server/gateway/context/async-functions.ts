@@ -18,6 +18,8 @@ export interface FunctionRoute {
   /** With `*` at its end, it stands for all paths that begin like it. */
   readonly path: string;
   readonly visitors: boolean;
+  /** Who may call it, as in `@access`. Null: the route does not say. */
+  readonly call: readonly ('everybody' | 'signedIn')[] | null;
 }
 
 export interface AsyncCall {

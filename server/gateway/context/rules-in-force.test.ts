@@ -32,7 +32,7 @@ test.each([
   '@deny(read: ["everybody"], where: { blockers: { some: {} } })',
   '@access(read: ["everybody"], where: { blockers: { none: {} } })',
 ])('%s allows nobody until a later inverse is backfilled', async (rule) => {
-  const served = schemaWith(`extend type User @subject {
+  const served = schemaWith(`extend type User @subject @access(read: ["everybody"]) {
     city: String ${rule}
     alone: [User!]! @through(paths: ["self"]) ${rule}
     blockers: [User!]! @association(type: "blockedby", inverse: "blocks") }`);

@@ -85,6 +85,7 @@ export class FunctionRoutes {
     const memory = memoryOf(exchange).retain();
     try {
       const caller = await this.#callerOf({ ...client, token }, route, { ...asked, address });
+      if (!mayCall(caller, route)) throw new GraphError('FORBIDDEN', `you may not call ${route.path}`);
       const identity = [caller.owner, route.function, request.url, hash('sha256', body)];
       const key = callKey(request.headers['idempotency-key']?.toString() ?? null, identity);
       const sent = sentRequest(request, body, config.siteUrl ?? config.publicUrl);
@@ -126,6 +127,11 @@ export class FunctionRoutes {
       route.method === 'GET' || (route.visitors && subject === null) ? null : anyChange,
     );
   }
+}
+
+/** Rules do not bind a caller without an actor. */
+function mayCall({ actor, me }: Caller, { call }: FunctionRoute): boolean {
+  return actor === undefined || call === null || call.some((who) => who === 'everybody' || me !== null);
 }
 
 /** HEAD is answered like GET (RFC 9110, 9.3.2). Node leaves the body out. */

@@ -37,7 +37,8 @@ test('where nobody needs a token, a client can act as a person to try the rules'
 });
 
 test('without people, rules can reserve a type for operators', async () => {
-  const reserved = 'type Secret @entity @access(read: [], write: []) { text: String! }';
+  const reserved =
+    'type Secret @entity @access(read: [], write: []) { text: String! } extend type User @access(read: ["everybody"], write: ["everybody"])';
   const gateway = await serveGateway(credentials({ bot: 'write', root: 'operate' }), {}, reserved);
   onTestFinished(() => gateway.close());
   const answer = async (query: string, name: string): Promise<string> =>
@@ -49,7 +50,6 @@ test('without people, rules can reserve a type for operators', async () => {
     '"secrets":{"nodes":[]},"entities":{"nodes":[]}',
   );
   expect(await answer('{ secrets { nodes { text } } }', 'root')).toContain('hidden');
-  // Everything else stays open.
   const user = 'mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { name } } }';
   expect(await answer(user, 'bot')).toContain('"name":"Ada"');
 });

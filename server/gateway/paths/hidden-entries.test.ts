@@ -8,7 +8,7 @@ import { at, type Data } from '../testing/test-gateway.ts';
 const served = pathSchema({
   person: 'feed: [Post!]! @through(paths: ["following.posts", "following.boosts"])',
   rules: [
-    '@subject @access(field: "boosts", read: ["self"])',
+    '@subject @access(read: ["everybody"]) @access(field: "boosts", read: ["self"])',
     '@access(read: ["everybody"], where: { rank: { eq: 1 }, author: { rank: { eq: 1 } } })',
   ],
 });

@@ -69,7 +69,7 @@ class Trial {
     }
     const person = Object.entries(this.fields).map(([name, { item, ...stated }]) => {
       const given = Object.entries(stated).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
-      return `${name}: [${item}!]! @through(${given.join(', ')})`;
+      return `${name}: [${item}!]! @through(${given.join(', ')})${rules ? ' @access(read: ["everybody"])' : ''}`;
     });
     this.graph = new PathGraph(pathSchema({ person: person.join('\n'), rules }));
   }

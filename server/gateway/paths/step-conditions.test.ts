@@ -17,7 +17,10 @@ const served = pathSchema({
   post: `
     score: Int! @default(value: 5) @index @access(read: "author")
     thread: [Post!]! @through(paths: "replies+(rank: 1)")`,
-  rules: ['@subject @access(field: "boosts", read: "self")', ''],
+  rules: [
+    '@subject @access(read: ["everybody"]) @access(field: "boosts", read: "self")',
+    '@access(read: ["everybody"])',
+  ],
 });
 let graph: PathGraph;
 
@@ -99,8 +102,9 @@ test('the rule of an association sees a value that the client may not read', asy
     isShy: Boolean @index @access(read: "self")
     fans: [Person!]! @through(paths: "following(boosts: { some: {} })")
     all: [Person!]! @through(paths: "following")`;
-  const rule = '@subject @deny(field: "boosts", read: "everybody", where: { isShy: { eq: true } })';
-  graph = new PathGraph(pathSchema({ person, rules: [rule, ''] }));
+  const rule =
+    '@subject @access(read: ["everybody"]) @deny(field: "boosts", read: "everybody", where: { isShy: { eq: true } })';
+  graph = new PathGraph(pathSchema({ person, rules: [rule, '@access(read: ["everybody"])'] }));
   await graph.create('Person', ['ada', 'bob', 'cyd']);
   await graph.create('Post', ['post']);
   await graph.link(

@@ -153,7 +153,7 @@ test('a property keeps its name in the order, and the field of the edge gets an 
 test('a value that the client may not read neither finds nor sorts its entity', async () => {
   const person =
     'all: [Person!]! @through(paths: ["self", "following"]) plan: String! @default(value: "free") @index @access(read: "self")';
-  graph = new PathGraph(pathSchema({ person, rules: ['@subject', ''] }));
+  graph = new PathGraph(pathSchema({ person, rules: ['@subject @access(read: ["everybody"])', ''] }));
   await graph.create('Person', ['ada', 'bob']);
   await graph.link([['ada', 'follows', 'bob', 1]]);
   graph.subject = 'bob';

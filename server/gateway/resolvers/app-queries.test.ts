@@ -296,14 +296,14 @@ test('properties and types of an app keep their names', async () => {
 
 describe('a client that may read only a part', () => {
   const hidden = schemaWith(`
-    extend type User @subject
+    extend type User @subject @access(read: ["everybody"])
     type Group @entity(key: "name") @access(read: ["members"]) {
       name: String!
       color: String @index
       members: [User!]! @association(type: "has", inverse: "isin")
       notes: [Note!]! @association(type: "holds", inverse: "heldin")
     }
-    type Note @entity { text: String @index size: Int @index group: Group @association(type: "heldin", inverse: "holds") }`);
+    type Note @entity @access(read: ["everybody"]) { text: String @index size: Int @index group: Group @association(type: "heldin", inverse: "holds") }`);
   const asked = async (gateway: TestGateway, where: string): Promise<unknown> => {
     const { notes, notesAggregate } = await gateway.data(
       `{ notes(where: { ${where} }) { totalCount nodes { text } } notesAggregate(where: { ${where} }) { count sum { size } } }`,

@@ -4,7 +4,7 @@ import { emptyStoredSchema, recordTypes } from '#server/graph/stored-schema.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
-extend type User @subject
+extend type User @subject @access(read: ["everybody"])
 enum Round { FIRST SECOND }
 type Poll @entity @access(read: ["everybody"], create: ["everybody"]) { title: String }
 type Vote @entity @unique(fields: ["voter", "poll", "round"]) @access(read: ["everybody"], create: ["voter"], update: ["voter"]) {

@@ -4,12 +4,13 @@ import { beforeEach, expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
-  extend type User @subject @access(write: ["self"]) {
+  extend type User @subject @access(read: ["everybody"], write: ["self"]) {
     phone: String @access(read: ["self"])
     tools: [Tool!]! @association(type: "keeps", inverse: "keptby")
   }
+  extend type Status @access(read: ["everybody"], write: ["everybody"])
   "Something to lend."
-  type Tool @entity(key: "code") @access(write: ["owner"]) {
+  type Tool @entity(key: "code") @access(read: ["everybody"], write: ["owner"]) {
     "On its label."
     code: String! @index @constraint(minLength: 2, maxLength: 9)
     kind: Kind! @default(value: "HOUSE")
@@ -21,7 +22,7 @@ const served = schemaWith(`
   }
   enum Kind { HOUSE GARDEN }
   type Liking { stars: Int! }
-  type Fee @entity @access(write: []) { amount: Int! }
+  type Fee @entity @access(read: ["everybody"], write: []) { amount: Int! }
 `);
 let gateway: TestGateway;
 let ids: Readonly<Record<'ada' | 'bob' | 'drill', string>>;

@@ -191,7 +191,7 @@ describe.each([
   ['a visitor', null, 'abde'],
 ])('since and until, for %s', (_who, subject, visible) => {
   const shelves = schemaWith(`
-    type Shelf @entity(key: "name") { name: String! books: [Book!]! @association(type: "holds") }
+    type Shelf @entity(key: "name") @access(read: ["everybody"]) { name: String! books: [Book!]! @association(type: "holds") }
     type Book @entity @access(read: ["everybody"], where: { title: { in: ["a", "b", "d", "e"] } }) { title: String! @index }`);
   const day = (nth: number): string => `"2020-01-0${nth}T00:00:00Z"`;
 
@@ -368,7 +368,7 @@ test('types may have the names that the inputs of other lists would get', async 
 test('a count with conditions checks no rule for its entities if their owner decides for all', async () => {
   const own = new TestGateway(
     schemaWith(`
-      type Box @entity(key: "name") { name: String! isOpen: Boolean! @index toys: [Toy!]! @association(type: "has", inverse: "in") }
+      type Box @entity(key: "name") @access(read: ["everybody"]) { name: String! isOpen: Boolean! @index toys: [Toy!]! @association(type: "has", inverse: "in") }
       type Toy @entity @access(read: ["everybody"], where: { box: { isOpen: { eq: true } } }) {
         size: Int! @index
         box: Box! @association(type: "in", inverse: "has")

@@ -3,12 +3,12 @@ import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
-  type Writer @entity(key: "login") { login: String! @subject notes: [Note!]! @association(type: "wrote", inverse: "by") }
+  type Writer @entity(key: "login") @access(read: ["everybody"]) { login: String! @subject notes: [Note!]! @association(type: "wrote", inverse: "by") }
   type Note @entity @access(read: ["author"]) { text: String! @search author: Writer @association(type: "by", inverse: "wrote") }
 `);
 /** Notes cannot be found from their authors. */
 const oneWay = schemaWith(`
-  type Writer @entity(key: "login") { login: String! @subject }
+  type Writer @entity(key: "login") @access(read: ["everybody"]) { login: String! @subject }
   type Note @entity @access(read: ["author"]) { text: String! @search author: Writer @association(type: "by") }
 `);
 const query = `query ($text: String!, $first: Int!, $after: String) { searchNotes(text: $text, first: $first, after: $after) {

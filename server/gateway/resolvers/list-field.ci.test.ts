@@ -12,7 +12,7 @@ const chat = schemaWith(`
     login: String!
     isShy: Boolean! @index
   }
-  type Room @entity { notes: [Note!]! @association(type: "has", inverse: "in") }
+  type Room @entity @access(read: ["everybody"]) { notes: [Note!]! @association(type: "has", inverse: "in") }
   type Note @entity @access(read: ["author"]) @access(read: ["everybody"], where: { rank: { gt: 0 } }) {
     rank: Int! @index
     room: Room! @association(type: "in", inverse: "has")

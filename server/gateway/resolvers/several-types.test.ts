@@ -203,14 +203,14 @@ test('rules hold for each of the types, and lead through their interface', async
     schemaWith(`
       union Subject = Photo | Note
       interface Owner { photos: [Photo!]! @association(type: "owns", inverse: "ownedby") }
-      type Person implements Owner @entity(key: "name") { name: String! @subject }
-      type Team implements Owner @entity { motto: String }
+      type Person implements Owner @entity(key: "name") @access(read: ["everybody"]) { name: String! @subject }
+      type Team implements Owner @entity @access(read: ["everybody"]) { motto: String }
       type Photo @entity(key: "url") @access(read: ["owner"], write: ["owner"]) {
         url: String!
         owner: Owner! @association(type: "ownedby", inverse: "owns")
       }
-      type Note @entity { text: String! }
-      type Album @entity { shows: [Subject!]! @association(type: "shows", inverse: "shownin", properties: "Showing") }
+      type Note @entity @access(read: ["everybody"]) { text: String! }
+      type Album @entity @access(read: ["everybody"]) { shows: [Subject!]! @association(type: "shows", inverse: "shownin", properties: "Showing") }
       type Showing { rank: Int @index }`),
   );
   const ids = await own.data(

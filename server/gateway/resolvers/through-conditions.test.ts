@@ -14,8 +14,8 @@ const served = pathSchema({
     me: [Person!]! @through(paths: "self") @access(read: "self")
     heard: [Person!]! @through(paths: "following", except: "muted") @access(read: ["self", "following"])
     wide: [Post!]! @through(paths: "circle(rank: 1).posts.replies")
-    home: [Post!]! @through(paths: "following.posts", except: "muted.posts")
-    traced: [Post!]! @through(paths: "following.posts", except: ["following.posts(score: 5)", "following.boosts(rank: 2).replies"])
+    home: [Post!]! @through(paths: "following.posts", except: "muted.posts") @access(read: "everybody")
+    traced: [Post!]! @through(paths: "following.posts", except: ["following.posts(score: 5)", "following.boosts(rank: 2).replies"]) @access(read: "everybody")
     talk: [Post!]! @through(paths: "posts.replies+.author.posts")
     others: [Post!]! @through(paths: "following(id: { isMe: false }).posts")
     narrow: [Post!]! @through(paths: "following.posts", width: 1)
@@ -26,7 +26,7 @@ const served = pathSchema({
     near: [Post!]! @through(paths: ["self", "replies"])
     thread: [Post!]! @through(paths: ["self", "replies+"])`,
   rules: [
-    '@subject @access(field: "boosts", read: "self") @access(field: "muted", read: "self")',
+    '@subject @access(read: "everybody") @access(field: "boosts", read: "self") @access(field: "muted", read: "self")',
     '@access(read: "author") @access(read: "everybody", where: { rank: { lt: 2 } })',
   ],
 });

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const types = `
-extend type User @subject
+extend type User @subject @access(read: ["everybody"])
 type Tool @entity(key: "name") @access(read: ["owner", "helpers"], create: ["owner"], update: ["owner"]) {
   name: String!
   price: Int @constraint(min: 0) @default(value: 1)
@@ -12,7 +12,7 @@ type Tool @entity(key: "name") @access(read: ["owner", "helpers"], create: ["own
   helpers: [User!]! @association(type: "helpedby", inverse: "helps") @access(add: ["owner"], remove: ["owner"])
   twin: Tool @association(type: "twin", inverse: "twin")
 }
-type Visit @entity { at: Int, badge: String @unique, phone: String @unique }`;
+type Visit @entity @access(read: ["everybody"]) { at: Int, badge: String @unique, phone: String @unique }`;
 const served = schemaWith(types);
 
 let gateway: TestGateway;

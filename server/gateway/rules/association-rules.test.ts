@@ -2,19 +2,19 @@ import { expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
-  type Person @entity(key: "login", plural: "people") {
+  type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
     login: String! @subject
     guestOf: [Team!]! @association(type: "guestof", inverse: "guests")
     memberOf: [Team!]! @association(type: "memberof", inverse: "members")
     chiefOf: [Team!]! @association(type: "chiefof", inverse: "chiefs")
   }
-  type Team @entity {
+  type Team @entity @access(read: ["everybody"]) {
     title: String!
     guests: [Person!]! @association(type: "guests", inverse: "guestof") @access(add: ["target"], remove: ["target"])
     members: [Person!]! @association(type: "members", inverse: "memberof") @access(add: ["target"], remove: [])
     chiefs: [Person!]! @association(type: "chiefs", inverse: "chiefof") @access(add: [], remove: ["target"])
   }
-  type Match @entity {
+  type Match @entity @access(read: ["everybody"]) {
     host: Team! @association(type: "hostedby", inverse: "hosts")
   }
 `);

@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
-  type Person @entity(key: "login", plural: "people") {
+  type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
     login: String! @subject
     phone: String @access(read: ["friends"])
     friends: [Person!]! @association(type: "trusts", inverse: "trustedby")
     teams: [Team!]! @association(type: "in", inverse: "has")
   }
-  type Team @entity {
+  type Team @entity @access(read: ["everybody"]) {
     members: [Person!]! @association(type: "has", inverse: "in")
     docs: [Doc!]! @association(type: "owns", inverse: "ownedby")
   }
@@ -18,7 +18,7 @@ const served = schemaWith(`
     title: String @index
     team: Team @association(type: "ownedby", inverse: "owns")
   }
-  type Shelf @entity(plural: "shelves") {
+  type Shelf @entity(plural: "shelves") @access(read: ["everybody"]) {
     docs: [Doc!]! @association(type: "holds", inverse: "heldby")
   }`);
 

@@ -4,13 +4,13 @@ import { MemoryReadSession } from '../testing/memory-read-session.ts';
 import { schemaWith, TestGateway } from '../testing/test-gateway.ts';
 
 const types = (denial: string): string => `
-  type Person @entity(key: "login") {
+  type Person @entity(key: "login") @access(read: ["everybody"]) {
     login: String! @subject
     blocked: [Person!]! @association(type: "blocks", inverse: "blockedby")
     posts: [Post!]! @association(type: "wrote", inverse: "writtenby")
     reviewed: [Post!]! @association(type: "reviewed", inverse: "reviewedby")
   }
-  type Post @entity @deny(${denial}) {
+  type Post @entity @deny(${denial}) @access(read: ["everybody"]) {
     number: Int! @index
     author: Person @association(type: "writtenby", inverse: "wrote")
     reviewers: [Person!]! @association(type: "reviewedby", inverse: "reviewed")

@@ -11,20 +11,20 @@ import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 import { ClientRules } from './client-rules.ts';
 
 const types = `
-  type Person @entity(key: "login", plural: "people") @deny(read: ["blocked"]) {
+  type Person @entity(key: "login", plural: "people") @deny(read: ["blocked"]) @access(read: ["everybody"]) {
     login: String! @subject
     blocked: [Person!]! @access(read: ["self"])
     muted: [Person!]! @access(read: ["self"])
     mutedBy: [Person!]! @association(of: "muted")
     posts: [Post!]! @association(of: "author")
   }
-  type Post @entity {
+  type Post @entity @access(read: ["everybody"]) {
     rank: Int! @index
     text: String! @search
     author: Person
     tag: Tag
   }
-  type Tag @entity(key: "name") {
+  type Tag @entity(key: "name") @access(read: ["everybody"]) {
     name: String!
     posts: [Post!]! @association(of: "tag")
     all: [Post!]! @through(paths: ["posts"])

@@ -7,8 +7,8 @@ import { at, schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts'
 
 const gateway = new TestGateway(
   schemaWith(`
-    type Person @entity(key: "login") { login: String! @subject }
-    type Tag @entity { notes: [Note!]! @association(type: "tags", inverse: "tagged") }
+    type Person @entity(key: "login") @access(read: ["everybody"]) { login: String! @subject }
+    type Tag @entity @access(read: ["everybody"]) { notes: [Note!]! @association(type: "tags", inverse: "tagged") }
     type Note @entity @access(read: ["owner"]) {
       stars: Int! @index
       shelf: Int! @index

@@ -5,7 +5,7 @@ import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
   "A person."
-  type Person @entity(key: "login") {
+  type Person @entity(key: "login") @access(read: ["everybody"]) {
     "The subject of their token."
     login: String! @subject
     "Their tools."
@@ -14,14 +14,14 @@ const served = schemaWith(`
     teams: [Team!]! @association(type: "in", inverse: "has")
   }
   "Some people."
-  type Team @entity {
+  type Team @entity @access(read: ["everybody"]) {
     "Who is in it."
     people: [Person!]! @association(type: "has", inverse: "in")
     "Where it works."
     site: Site @association(type: "at", inverse: "teams")
   }
   "Where tools are."
-  type Site @entity {
+  type Site @entity @access(read: ["everybody"]) {
     "Who works there."
     teams: [Team!]! @association(type: "teams", inverse: "at")
     "What is there."

@@ -6,7 +6,7 @@ import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const served = schemaWith(`
   "A person."
-  type Person @entity(key: "handle", plural: "people") @access(update: ["self", "helpers"]) {
+  type Person @entity(key: "handle", plural: "people") @access(read: ["everybody"], update: ["self", "helpers"]) {
     "Their name in links."
     handle: String!
     "The subject of their token."

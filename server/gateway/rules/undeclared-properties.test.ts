@@ -1,4 +1,4 @@
-// Goal: in a strict app, no answer shows an undeclared property to anybody but operators. Method: an operator stores
+// Goal: in an app with rules, no answer shows an undeclared property to anybody but operators. Method: an operator stores
 // some, and all clients ask the same in turns, so that answers and their parts are cached.
 import { describe, expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
@@ -15,7 +15,7 @@ const types = `
     noted: [Tool!]! @association(type: "noted", properties: "Note")
   }`;
 const open = '@access(read: ["everybody"], write: [])';
-const strict = `extend schema @strict ${types} extend type User ${open} extend type Status ${open}`;
+const withRules = `${types} extend type User ${open} extend type Status ${open}`;
 const edges = '{ edges { properties } }';
 const documents = [
   '{ tools { nodes { properties near { nodes { properties } } } } }',
@@ -55,9 +55,9 @@ async function filled(served: ReturnType<typeof schemaWith>) {
 }
 
 describe.each([
-  ['nothing else', schemaWith(strict)],
-  ['a type too', schemaWith(`${strict} type Safe @entity @access(read: []) { code: String }`)],
-])('a strict app that hides %s', (_, served) => {
+  ['nothing else', schemaWith(withRules)],
+  ['a type too', schemaWith(`${withRules} type Safe @entity @access(read: []) { code: String }`)],
+])('an app that hides %s', (_, served) => {
   test.each(documents)('shows them only to operators: %s', async (document) => {
     const ask = await filled(served);
     for (let round = 0; round < 4; round++) {
@@ -82,7 +82,9 @@ describe.each([
   });
 });
 
-test('an app that is not strict shows them', async () => {
-  const ask = await filled(schemaWith(types));
+test('an app without rules shows them', async () => {
+  const ask = await filled(
+    schemaWith(types.replace('extend type User @subject', '').replaceAll(/@access\(.*?\)/g, '')),
+  );
   for (const document of documents) expect(JSON.stringify(await ask('ada', document)), document).toContain('secret');
 });

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const types = (listed: string): string => `
-  type Person @entity(key: "login") {
+  type Person @entity(key: "login") @access(read: ["everybody"]) {
     login: String! @subject
     blocked: [Person!]! @association(type: "bars", inverse: "barredby")
   }
-  type Club @entity(key: "slug") {
+  type Club @entity(key: "slug") @access(read: ["everybody"]) {
     slug: String!
     isOpen: Boolean! @index
     members: [Person!]! @association(type: "has", inverse: "in")

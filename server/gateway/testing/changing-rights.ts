@@ -12,7 +12,7 @@ import { MemoryNode } from './memory-node.ts';
 import { schemaWith, TestGateway, textAt } from './test-gateway.ts';
 
 const types = `
-  type Person @entity(key: "login", plural: "people") {
+  type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
     login: String! @subject
     phone: String @index @access(read: ["self", "clubs.members"])
     clubs: [Club!]! @association(type: "in", inverse: "has")
@@ -23,7 +23,7 @@ const types = `
     news: [Note!]! @through(paths: ["clubs.notes"])
     praise: [Note!]! @through(paths: ["clubs.members(phone: { gte: \\"b\\" }).notes(stars: { gte: 1 }, voters: { none: {} })"])
   }
-  type Club @entity {
+  type Club @entity @access(read: ["everybody"]) {
     isOpen: Boolean! @index
     members: [Person!]! @association(type: "has", inverse: "in")
     notes: [Note!]! @association(type: "holds", inverse: "heldby")

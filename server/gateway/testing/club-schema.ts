@@ -3,7 +3,7 @@ import { schemaWith, type ServedSchema } from './test-gateway.ts';
 /** People, clubs, photos and comments, with rules of all kinds. */
 export const clubSchema: ServedSchema = schemaWith(`
 "A person."
-type Person @entity(key: "login", plural: "people") @access(write: ["self"]) {
+type Person @entity(key: "login", plural: "people") @access(read: ["everybody"], write: ["self"]) {
   "The subject of their token."
   login: String! @subject
   "How they call themselves."

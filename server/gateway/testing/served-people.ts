@@ -3,7 +3,8 @@ import { expect, onTestFinished } from 'vitest';
 import type { ClientRole } from '#server/config/config.ts';
 import { serveGateway, type ServedGateway } from './served-gateway.ts';
 
-export const types = 'extend type User @subject\nextend type Status @access(read: ["author"], write: ["author"])';
+export const types =
+  'extend type User @subject @access(read: ["everybody"], write: ["self"])\nextend type Status @access(read: ["author"], write: ["author"])';
 export const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
 export const headersOf = (name: string) => ({ authorization: `Bearer ${tokenOf(name)}` });
 

@@ -10,6 +10,7 @@ import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { subjectEntity } from '../rules/subject-entity.ts';
+import { isClosed } from '../rules/access-rules.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { blamingLongChains } from './chains.ts';
 import { CallerGraph } from './caller-graph.ts';
@@ -79,7 +80,7 @@ export interface CallerRights {
 
 /** Whether the function that a command calls has only the rights of its caller. */
 export function bindsFunctions({ rules }: Declarations, { actor }: Command): boolean {
-  return rules?.isStrict === true && actor !== undefined;
+  return isClosed(rules) && actor !== undefined;
 }
 
 export interface EntityChange {

@@ -4,7 +4,7 @@
  * another's name, or lose the right to one. These rights must not rest on the change itself (`founding.ts`). All consequences of an allowed deletion are allowed.
  */
 import { declaredAssociation, declaredInverse, owningEnds, type PropertyDeclaration } from '../declarations.ts';
-import { clausesOf, explained, isOpen, nobody, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
+import { isClosed, clausesOf, explained, isOpen, nobody, noRule, ruleOfTakingBack } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
 import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
 import { ruleAfterUpdate } from '../rules/after-update.ts';
@@ -252,15 +252,11 @@ export class CommandAuthorization {
     return typeof reference === 'number' && this.hidden.has(reference);
   }
 
-  /** Associations may have a time in the future, such as the date of an event, unless the schema is strict or a module refuses that. */
+  /** A time in the future would keep an association at the top of its lists. */
   #authorizeTime({ time, type }: OperationOf<'add-association'>): void {
-    if (time === null || time <= this.#draft.now + clockErrorMsMax) return;
-    const declaration = declaredAssociation(this.#draft.declarations, type);
-    if (
-      this.#rules.isStrict ||
-      this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration))
-    )
-      this.#refuse(`give this ${associationName(declaration)} a time in the future`);
+    if (time === null || time <= this.#draft.now + clockErrorMsMax || !isClosed(this.#rules)) return;
+    const name = associationName(declaredAssociation(this.#draft.declarations, type));
+    this.#refuse(`give this ${name} a time in the future`);
   }
 
   #authorizeSetting({ from, type, to }: OperationOf<'set-association'>): void {

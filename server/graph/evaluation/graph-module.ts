@@ -1,5 +1,5 @@
 /** How modules take part in the evaluation of commands. The hooks are pure, like the evaluation itself. */
-import type { AssociationDeclaration, Declarations } from '../declarations.ts';
+import type { Declarations } from '../declarations.ts';
 import type { Command, Operation, PropertyChanges } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
@@ -12,8 +12,6 @@ export interface GraphModule {
   readonly functionCalls?: Readonly<Record<string, FunctionCall>>;
   /** Checks the operations of a client's mutation, at the node that was asked, and those that a function makes with its caller's rights. Throws GraphError. */
   checkMutation?(operations: readonly Operation[]): void;
-  /** Whether clients that rules bind must not give such an association a time in the future. */
-  refusesFutureTime?(association: AssociationDeclaration): boolean;
   /** Returns the command that the leader evaluates. Throws KeysMissing, or a GraphError that is not recorded in the log. */
   beforeCommand?(command: Command, view: GraphView, declarations: Declarations): Command;
   /** Adds what follows from the changes of a command, or throws Refusal. `command` null: it is a step of a large deletion. */

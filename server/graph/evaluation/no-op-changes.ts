@@ -54,7 +54,7 @@ function isChange(operation: Operation): operation is Change {
   );
 }
 
-/** Undeclared properties count as hidden, as they are in a strict app. */
+/** Undeclared properties count as hidden, as they are in an app with rules. */
 function isReadable(change: Change, id: EntityId, { whole, caller }: Graphs): boolean {
   const { declarations } = whole.draft;
   const entity = whole.entity(id);

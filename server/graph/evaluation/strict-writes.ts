@@ -1,4 +1,4 @@
-/** What people may not write in a strict app, whatever its rules grant. */
+/** What people may not write in an app with rules, whatever these grant. */
 import { declaredAssociation, type Declarations, type DeclaredProperties } from '../declarations.ts';
 import { credentialsProperty } from '../entity.ts';
 import type { EntityType } from '../identifiers.ts';
@@ -60,8 +60,5 @@ function refuseOthers(
 ): void {
   const name = names.find((each) => !declared?.properties.has(each));
   if (name !== undefined)
-    throw new Refusal(
-      'FORBIDDEN',
-      `you may not set ${JSON.stringify(name)} (the schema is strict, and ${owner} declares no such property)`,
-    );
+    throw new Refusal('FORBIDDEN', `you may not set ${JSON.stringify(name)} (${owner} declares no such property)`);
 }

@@ -6,7 +6,7 @@ import { nestedConditions } from './logic.ts';
 
 /** The rights to read and change the graph, as the SDL declares them with `@subject`, `@access`, `@deny` and `@right`. */
 export interface AccessRules {
-  /** The schema has `@strict`. */
+  /** The app states a rule or `@strict`. People then read and write only declared properties, also at the built-in types. */
   readonly isStrict?: boolean;
   /** The property that names the client. Null if clients are nobody, and no rule has a path. */
   readonly subject: SubjectProperty | null;
@@ -24,6 +24,11 @@ export interface AccessRules {
   readonly named?: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
   /** The associations that a path repeats with `+`, sorted. Absent: there are none. */
   readonly repeated?: readonly AssociationType[];
+}
+
+/** Whether only operators have the rights that no rule grants. The rules of jobs alone do not make an app one with rules. */
+export function isClosed(rules: Pick<AccessRules, 'isStrict' | 'subject'> | undefined): boolean {
+  return rules !== undefined && (rules.isStrict === true || rules.subject !== null);
 }
 
 /** The property that names the entity of a client: its value is the subject of the client's token. */
@@ -58,7 +63,7 @@ export interface Rule {
   readonly denials: readonly Clause[];
   /** `grants` is null because of these grants to everybody. Only explanations need them. */
   readonly openedBy?: readonly Clause[];
-  /** A strict schema states no grant. This says which directive is missing. */
+  /** The schema states no grant. This says which directive is missing. */
   readonly missing?: string;
   /** Set if the rule stands for conditions of a client (`exclusions.ts`). It is their JSON. */
   readonly exclusionKey?: string;
@@ -90,7 +95,7 @@ export function textsOf(clauses: readonly Clause[]): readonly string[] {
 
 /** The end of a refusal, so that the author of an app need not guess which rule has refused. */
 export function explained({ grants, denials, missing }: Rule): string {
-  if (missing !== undefined) return ` (the schema is strict, and ${missing})`;
+  if (missing !== undefined) return ` (${missing})`;
   const textOf = (clauses: readonly Clause[]): string => textsOf(clauses).join(', ') || 'nobody';
   const parts = [grants && `allows it to: ${textOf(grants)}`, denials.length > 0 && `denies it to: ${textOf(denials)}`];
   return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';

@@ -92,7 +92,8 @@ async function checkRights(reader: ExportReader, outline: readonly EntityOutline
   throw new UsageError(`Nothing was exported, since rules hide data of ${hidden} from visitors: ${rightsAdvice}.`);
 }
 
-const withoutUndeclared = 'The file has no undeclared properties: in a strict app, only the role operate reads them.';
+const withoutUndeclared =
+  'The file has no undeclared properties: in an app with rules, only the role operate reads them.';
 
 /** Whether the disk failed; usually it is full. EPIPE does not count: the reader of the pipe closed it, which is not an error. */
 function isOfDisk(error: unknown): error is Error {

@@ -72,7 +72,8 @@ test('a profile may be as large as any entity, and its account can still be chan
 });
 
 test('people change their password although no rule lets them change their entity', async () => {
-  const types = 'type Member @entity(key: "login") @access(create: ["self"], update: []) { login: String! @subject }';
+  const types =
+    'type Member @entity(key: "login") @access(read: ["everybody"], create: ["self"], update: []) { login: String! @subject }';
   const { begin, signUp: join } = await serveWithAccounts({ types });
   const ada = await join('ada', 'login: "ada"');
   expect((await begin(`changePassword(password: "${password}", next: "battery staple")`, ada)).id).toBe(ada.id);
@@ -105,7 +106,7 @@ test('a new name of an account must differ by more than case, and frees the form
 
 test('people sign up and in after their @subject was renamed', async () => {
   const types =
-    'type Member @entity(key: "login") @access(write: ["self"]) { login: String! @subject @was(name: "nick") }';
+    'type Member @entity(key: "login") @access(read: ["everybody"], write: ["self"]) { login: String! @subject @was(name: "nick") }';
   const { begin, data, signUp: join } = await serveWithAccounts({ types });
   for (const ada of [await join('ada', 'login: "ada"'), await begin(signIn('ada'))])
     expect(await data('{ me { login } }', ada)).toEqual({ me: { login: 'ada' } });
@@ -168,7 +169,7 @@ test('deleting an account needs its password, and takes along only what the pers
 
 test('deleting an account goes along an association without an inverse, and takes only its own of the hidden entities', async () => {
   const types = `extend type User { files: [File!]! @association(type: "keeps") }
-    type File @entity @access(write: ["owner"]) @deny(read: ["everybody"], where: { isHidden: { eq: true } }) {
+    type File @entity @access(read: ["everybody"], write: ["owner"]) @deny(read: ["everybody"], where: { isHidden: { eq: true } }) {
       isHidden: Boolean @index
       owner: User @association(type: "ownedby", inverse: "owns")
     }`;

@@ -23,7 +23,7 @@ async function serve(subject: 'email' | 'handle', stated = '') {
   onTestFinished(() => void vi.useRealTimers());
   const types = `
     type Person @entity(key: "${subject}") @subject${stated} @access(read: ["self"], write: ["self"]) { ${subject}: String! }
-    type Note @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) { text: String }`;
+    type Note @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) @access(read: ["everybody"], write: ["everybody"]) { text: String }`;
   const gateway = await serveWithAccounts({ types, social: false });
   /** The code of the only link that was sent since the last call. */
   const codeTo = (email: string): string => {

@@ -7,7 +7,8 @@ import { textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { password } from './testing/gateway-with-accounts.ts';
 
 /** Its rules hide nothing, so all people have the same cache scope. */
-const types = 'type Person @entity(key: "handle") @subject @access(write: ["self"]) { handle: String! mood: Int }';
+const types =
+  'type Person @entity(key: "handle") @subject @access(read: ["everybody"], write: ["self"]) { handle: String! mood: Int }';
 
 async function serve() {
   const gateway = await serveGateway(

@@ -39,7 +39,8 @@ test('a code sets a password once, and ends the sessions and the other codes', a
 });
 
 test('a rule can ask whether the caller has confirmed an address', async () => {
-  const types = 'type Offer @entity { text: String } extend type Mutation @deny(caller: { hasConfirmedEmail: false })';
+  const types =
+    'type Offer @entity @access(read: ["everybody"], write: ["everybody"]) { text: String } extend type Mutation @deny(caller: { hasConfirmedEmail: false })';
   const { codeOf, data, mailed, signUp } = await serve({ types });
   const offer = 'mutation { createOffer(input: {}) { offer { id } } }';
   const bob = await signUp('bob');

@@ -8,7 +8,7 @@ import { password, serveWithAccounts, type GatewayWithAccounts, type Person } fr
 import { textAt } from '#server/gateway/testing/test-gateway.ts';
 
 const types = `
-  type Member @entity(key: "login") @access(write: ["self"]) { login: String! @subject, notes: [Note!]! @association(type: "wrote", inverse: "by") }
+  type Member @entity(key: "login") @access(read: ["everybody"], write: ["self"]) { login: String! @subject, notes: [Note!]! @association(type: "wrote", inverse: "by") }
   type Note @entity @access(read: ["owner"], write: ["owner"]) { text: String!, owner: Member! @association(type: "by", inverse: "wrote") }`;
 const notes = '{ notes { nodes { text } } }';
 const renew = ({ renewal }: Person): string => `renewSession(renewal: "${renewal}")`;

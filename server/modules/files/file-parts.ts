@@ -4,6 +4,7 @@ import type { ReadFilePart } from '#server/functions/job-client.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { FileServer, type FileStorage } from './file-server.ts';
 import { storageOf } from './file-storage.ts';
@@ -25,7 +26,7 @@ interface FilePartsOptions extends Pick<FileStorage, 'service'> {
  */
 export function fileParts({ config, declarations, log, service }: FilePartsOptions): ReadFilePart {
   const files = new FileServer({ service, ...storageOf(config, log) });
-  const defaultSize = declarations.rules?.isStrict === true ? 'full' : null;
+  const defaultSize = isClosed(declarations.rules) ? 'full' : null;
   return async ({ url, start }, client) => {
     const [path, search] = url.split('?');
     const [key, query] = [fileKey(path), new URLSearchParams(search)];

@@ -9,6 +9,7 @@ import { dropBody } from '#server/gateway/http/dropped-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { exportHeaders, fileHeaders, sandbox } from './file-headers.ts';
 import { labelOf } from './file-limits.ts';
 import { FileServer, type ServedFile } from './file-server.ts';
@@ -77,7 +78,7 @@ export class FileRoutes implements ModuleService {
     this.#uploads = new FileUploads({ ...storage, unusedBytesMax: config.limits.unusedUploadBytesMax });
     this.#actors = new Actors(declarations);
     this.#ofPerson = rateLimit(config.limits.picturesPerHourMax, 3_600);
-    this.#defaultSize = declarations.rules?.isStrict === true ? 'full' : null;
+    this.#defaultSize = isClosed(declarations.rules) ? 'full' : null;
   }
 
   async #serve(exchange: Exchange, path: string, client: string): Promise<void> {

@@ -6,6 +6,7 @@ import { authorizeAction } from '#server/gateway/rules/authorize-action.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import { sendingPictures } from '#server/graph/rules/actions.ts';
+import { isClosed } from '#server/graph/rules/access-rules.ts';
 import type { Decoded, DecoderTask } from './decoder-process.ts';
 import { decoder } from './decoder.ts';
 import { pictureUploadBytesMax, uploadBytesMax } from './file-limits.ts';
@@ -148,10 +149,10 @@ export class FileUploads {
     });
   }
 
-  /** A picture that is accepted must be usable in every size. Only a strict app makes a copy in full size. */
+  /** A picture that is accepted must be usable in every size. Only an app with rules makes a copy in full size. */
   #decode({ client }: Upload, task: Pick<DecoderTask, 'input' | 'size'>): Promise<Decoded> {
     const { declarations, decoderBytes } = this.#storage;
-    const laterSizes: readonly CopySize[] = declarations.rules?.isStrict === true ? ['large', 'full'] : ['large'];
+    const laterSizes: readonly CopySize[] = isClosed(declarations.rules) ? ['large', 'full'] : ['large'];
     return decoder.decode(client, { ...task, laterSizes, bytesMax: decoderBytes() });
   }
 

@@ -57,7 +57,7 @@ function pathScalar({ isFile, isPrivate }: Record<'isFile' | 'isPrivate', boolea
   };
   // A client may send back what it has read, such as a list in another order.
   const stored = (value: unknown): unknown => (typeof value === 'string' ? value.split('?')[0] : value);
-  return { isValid, wanted, ...(isPrivate && { stored }) };
+  return { isValid, wanted, ...(isPrivate ? { stored } : { privateKind: isFile ? 'PrivateFile' : 'PrivatePicture' }) };
 }
 
 function removing(name: string) {

@@ -1,7 +1,7 @@
 /** The smaller sizes, with the pixels of their longer side. */
 export const pictureSizes = { tiny: 160, small: 480, medium: 1_080, large: 2_048 } as const;
 export type PictureSize = keyof typeof pictureSizes;
-/** A copy without metadata: a smaller size, or the full one, which a strict app serves in place of the original. */
+/** A copy without metadata: a smaller size, or the full one, which an app with rules serves in place of the original. */
 export type CopySize = PictureSize | 'full';
 
 export const picturePixelsMax = 65_000_000;

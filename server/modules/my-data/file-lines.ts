@@ -10,19 +10,18 @@ interface Reading {
   readonly read: ReadAsPerson;
   readonly files: FileServer;
   readonly client: string;
-  /** A strict app gives nobody but operators the metadata of a picture, which another person may have sent. */
-  readonly isStrict: boolean;
 }
 
 /** The bytes of a picture or a file, since its path ends with its entity. One that cannot be read is named. */
-export async function* fileLines(key: string, { read, files, client, isStrict }: Reading): AsyncGenerator<DataLine> {
+export async function* fileLines(key: string, { read, files, client }: Reading): AsyncGenerator<DataLine> {
   const address = filePath(key);
   const entity = await read(async ({ unfiltered }) => readFileEntity(unfiltered, key));
   try {
     const content = entity && contentOf(key, entity);
     if (content === null)
       throw new GraphError('NOT_FOUND', `the file ${isTakenDown(entity) ? 'was taken down' : 'is gone'}`);
-    const file = await files.open(content, isStrict && !isPlainFileKey(key) ? 'full' : null, client);
+    // Only operators get the metadata of a picture, which another person may have sent.
+    const file = await files.open(content, isPlainFileKey(key) ? null : 'full', client);
     const label = { ...(content.kind === 'large' && content.file && { name: content.file.name }), type: file.type };
     const body = await file.read();
     let part = 0;

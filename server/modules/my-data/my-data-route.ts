@@ -77,7 +77,6 @@ export class MyDataRoute {
         read,
         files: this.#files,
         client: caller.client.name,
-        isStrict: declarations.rules?.isStrict === true,
       };
       const walk = new PersonWalk({
         read,

@@ -10,9 +10,6 @@ import { userResolvers } from './user-fields.ts';
 
 const file = (name: string): string => `server/modules/social/${name}.graphql`;
 
-/** The associations that put something into the lists of other people, each by one of its two names. */
-const shownToOthers: ReadonlySet<string | null> = new Set(['posted', 'likes', 'repliesto', 'friend', 'asks']);
-
 /** Tells clients that the schema has no built-in users and statuses. */
 export const noSocialGraph: Module = {
   laterFiles: [file('declared')],
@@ -30,10 +27,6 @@ export function socialGraph({ hasAccounts }: { readonly hasAccounts: boolean }):
     }),
     ...(hasAccounts && { extendSchema: withOwnNotices }),
     checkMutation: refuseBlankTexts,
-    // Such a time would keep a status at the top of all feeds.
-    refusesFutureTime: ({ fromType, inverse, toType, type }) =>
-      [fromType, toType].every((end) => end === 'User' || end === 'Status') &&
-      (shownToOthers.has(type) || shownToOthers.has(inverse)),
     functions: (ofApp) => (hasAccounts ? new PeopleFunctions(ofApp) : ofApp),
   };
 }

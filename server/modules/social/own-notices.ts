@@ -1,6 +1,7 @@
 import { Kind, parse, type DocumentNode, type FieldDefinitionNode } from 'graphql';
 
-const [rule] = parse('extend type User @access(field: "notices", read: ["self"])').definitions;
+// What has no location counts as built in.
+const [rule] = parse('extend type User @access(field: "notices", read: ["self"])', { noLocation: true }).definitions;
 
 /**
  * Lets people read only their own notices: what is missing there would show whom they have blocked. This rule stands in no file, because it needs

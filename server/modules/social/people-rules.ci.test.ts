@@ -110,10 +110,10 @@ test('people cannot stay at the top of feeds or of the lists of others by a time
   for (const attempt of at(9999)) expect([attempt, await codeOf(attempt, operator)]).toEqual([attempt, 'done']);
 });
 
-test('people give any time to an association of an app', async () => {
+test('people give no association of an app a time in the future', async () => {
   const types = `
-    type Member @entity(key: "login") @access(write: ["self"]) { login: String! @subject, tasks: [Task!]! @association(type: "plans", inverse: "of") }
-    type Task @entity @access(write: ["owner"]) { text: String, owner: Member @association(type: "of", inverse: "plans")
+    type Member @entity(key: "login") @access(read: ["everybody"], write: ["self"]) { login: String! @subject, tasks: [Task!]! @association(type: "plans", inverse: "of") }
+    type Task @entity @access(read: ["everybody"], write: ["owner"]) { text: String, owner: Member @association(type: "of", inverse: "plans")
       helpers: [Member!]! @association(type: "helpedby", inverse: "helps") @access(add: ["target"]) }`;
   const { codeOf, data, signUp } = await serveWithAccounts({ types });
   const ada = await signUp('ada', 'login: "ada"');
@@ -124,7 +124,7 @@ test('people give any time to an association of an app', async () => {
     textAt(task, 'createTask', 'task', 'id'),
     ', time: "2999-01-01T00:00:00Z"',
   ))
-    expect(await codeOf(attempt, ada)).toBe('done');
+    expect(await codeOf(attempt, ada)).toBe('FORBIDDEN');
   const bob = await signUp('bob', 'login: "bob"');
   for (const attempt of additions(
     bob.id,
@@ -132,7 +132,7 @@ test('people give any time to an association of an app', async () => {
     textAt(task, 'createTask', 'task', 'id'),
     ', time: "2999-01-01T00:00:00Z"',
   ))
-    expect(await codeOf(attempt, bob)).toBe('done');
+    expect(await codeOf(attempt, bob)).toBe('FORBIDDEN');
 });
 
 test('notices have what others did, but nothing of the user or of people whom they have blocked', async () => {

@@ -68,7 +68,7 @@ describe('a reply', () => {
 
   test('is only possible to what one may read, and is hidden from whoever may not read it', async () => {
     const gateway = new TestGateway(
-      schemaWith(`extend type User @subject @access(write: ["self"])
+      schemaWith(`extend type User @subject @access(read: ["everybody"], write: ["self"])
         extend type Status @access(read: ["author", "author.friends"], write: ["author"])`),
     );
     const [ada, bob, cem] = [await gateway.user('ada'), await gateway.user('bob'), await gateway.user('cem')];

@@ -21,7 +21,7 @@ const forEachType = (text: (type: string, rule: string) => string): string =>
     .join('\n');
 
 export const types = `
-type Person @entity(key: "login", plural: "people") {
+type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
   login: String! @subject
   isPrivate: Boolean! @index
   following: [Person!]! @association(type: "follows", inverse: "followedby")

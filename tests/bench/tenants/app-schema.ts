@@ -16,7 +16,6 @@ export function schemaOf(app: App): string {
   const { tenant, item, levels } = app;
   const declare = (type: string, directives: string): string => `type ${type} ${directives} { ref: String! }`;
   return [
-    app.isStrict ? 'extend schema @strict' : '',
     `enum Status { ${statuses.join(' ')} }`,
     'enum Visibility { PRIVATE INTERNAL PUBLIC }',
     'enum MemberRole { INVITED MEMBER ADMIN }',

@@ -35,7 +35,7 @@ export function detailsOf(app: App, page: Case): readonly string[] {
   const fields = level === app.item ? (['amount', 'watchers'] as const) : [];
   const [request] = page.requestsOf(0);
   return [
-    `app: ${app.isStrict ? 'strict' : 'not strict'}; membership: ${app.membership}; title: ${app.search}` +
+    `app: membership: ${app.membership}; title: ${app.search}` +
       (app.othersPublish ? '; other tenants have public data' : ''),
     ...levels.map(({ type, rule }) => `${type}: ${rule}`),
     ...fields.filter((field) => app.rules[field]).map((field) => `${app.item.type}.${field}: ${app.rules[field]}`),

@@ -24,7 +24,6 @@ export interface Level {
 
 export interface App {
   readonly seed: number;
-  readonly isStrict: boolean;
   /** How people belong to tenants and groups: by a list, or by entities with a role, which may be unique for their two ends. */
   readonly membership: 'list' | 'entities' | 'unique entities';
   /**
@@ -79,7 +78,6 @@ export function drawApp(seed: number): App {
   const admins = [...ancestorsOf(item).map(singular), paths.admins].join('.');
   return {
     seed,
-    isStrict: chance.happens(0.7),
     membership,
     othersPublish: levels.some(({ rule }) => rule.includes('eq: PUBLIC')) && chance.happens(0.5),
     search: chance.oneOf(['@search(weight: 3)', '@search(posts: true, weight: 3)']),

@@ -37,7 +37,7 @@ export function drawApp(draws: Draws): App {
     hasAccounts,
     hasRules,
     hasRoles: draws.hasRoles,
-    isStrict: hasRules && draws.isOfLateSeed && draws.aside.chance(0.6),
+    forgetsGrants: hasRules && draws.isOfLateSeed && draws.aside.chance(0.6),
     person,
     types,
     abstractTypes: [],
@@ -140,11 +140,8 @@ export function withoutSecrets(app: App): App {
   const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(
     changed,
   );
-  // Without `@strict`, a removed grant may have replaced another one. The rule then reads something new in its place.
-  const lost = app.isStrict ? [] : types.map(({ name }) => `${name}.secret`);
   return withoutInvalidGrants({
     ...rest,
-    abandoned: [...(app.abandoned ?? []), ...lost],
     types: types.map((type) => ({ ...type, properties: type.properties.filter(({ name }) => name !== 'secret') })),
   });
 }

@@ -32,7 +32,7 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
     update: rule(0.1, 0.5),
     delete: rule(0.3, 0.6),
   });
-  const rules = app.isStrict ? forStrictApp(draws.aside, stated, 0.25 * rarely) : stated;
+  const rules = withOpenGrants(draws.aside, stated, app.forgetsGrants ? 0.25 * rarely : 0);
   const withRules = (property: Property): Property => ({
     ...property,
     read: property.name === 'secret' ? rule(0.9) : undefined,
@@ -77,7 +77,7 @@ export function withNamedRights(draws: Draws, app: App): App {
 }
 
 /** Opens what has no grant, unless the author forgets it. A grant to nobody beside `write` would be an error. */
-function forStrictApp(draws: Draws, rules: EntityType['rules'], forgetting: number): EntityType['rules'] {
+function withOpenGrants(draws: Draws, rules: EntityType['rules'], forgetting: number): EntityType['rules'] {
   const opened = (rule: Rule = []): Rule =>
     rule.some(({ isDenial }) => !isDenial) || draws.chance(forgetting) ? rule : [...rule, { paths: ['everybody'] }];
   const adding = (rule: Rule): Rule => rule?.filter(({ paths }) => paths.length > 0);

@@ -123,7 +123,6 @@ const otherEdits = {
     rule?.map((each) => ({ ...each, isDenial: false })),
   ),
   'a type gets new rules': ofApp((draws) => (app) => schemaChanges['a new rule'](draws, app)),
-  '@strict comes or goes': ofApp(() => (app) => ({ ...app, isStrict: !app.isStrict })),
   'a property becomes required': ofProperty(['size', 'shade'], (_, { isRequired }) => ({ isRequired: !isRequired })),
   'a property gets another kind': ofApp(
     (draws) => (app) => withSecretsOf(app, draws.pick(['Int', 'Float', 'String', 'Shade'])),

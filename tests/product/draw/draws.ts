@@ -39,7 +39,7 @@ export class Draws extends Random {
     return this.#seed <= earlySeedMax;
   }
 
-  /** Only late seeds draw strict schemas and inherited rules, for the same reason. */
+  /** Only late seeds draw types without grants and inherited rules, for the same reason. */
   get isOfLateSeed(): boolean {
     return this.#seed >= lateSeedMin;
   }

@@ -41,8 +41,6 @@ export function allRights(graph: Graph, handles: readonly string[]): Rights {
     ...fields.flatMap((field) => [...asker.ofField(field)]),
     ...throughs.map(({ type, name, read }) => [`read ${type}.${name}`, read, asker.reading(type, read)] as const),
     ['call Mutation.callUnderRule', call, asker.calling()],
-    // Without it, functions have all rights, and people store undeclared properties.
-    ['bypass @strict', [], [['everybody', decided(!graph.app.isStrict)]]],
   ];
   const stated = (rule: Rule, isDenial: boolean): readonly Statement[] =>
     withInherited(
@@ -89,8 +87,11 @@ class Asker {
       });
       yield [`${right} ${type}`, ruleOf(graph.app, type, right), cases];
     }
-    const isStrict = graph.app.isStrict;
-    yield [`read ${type}.properties`, [], this.reading(type, isStrict ? [{ paths: [] }] : undefined, () => true)];
+    yield [
+      `read ${type}.properties`,
+      [],
+      this.reading(type, graph.app.hasRules ? [{ paths: [] }] : undefined, () => true),
+    ];
     yield [`after ${type}`, [], shades.flatMap((shade) => this.#updating(type, shade))];
     for (const right of namedRightsOf(graph.app, type))
       yield [`may ${type}.${right}`, [], this.#each(type, (actor, entity) => decided(graph.has(actor, right, entity)))];

@@ -141,8 +141,8 @@ export interface App {
   readonly hasAccounts: boolean;
   /** Whether the app has a `@subject`. Without one, everybody is an operator. */
   readonly hasRules: boolean;
-  /** The schema has `@strict`. */
-  readonly isStrict: boolean;
+  /** Some rights to its types have no grant. */
+  readonly forgetsGrants: boolean;
   /** Its rules may have `isMe`, steps with conditions and long paths, and inherit anything through a list. */
   readonly hasRoles: boolean;
   /** Loans are the memberships of people in tools. */
@@ -195,16 +195,14 @@ export function drawnPropertiesOf(app: App, type: string): readonly Property[] {
 export const throughOf = (app: App, name: string): Through | undefined =>
   app.throughs.find((each) => each.name === name);
 
-/** Grants of a right to change replace those of `write`, unless the app is strict. Denials add up. */
+/** The grants and denials of `write` add to those of a right to change. */
 export function ruleOf(app: App, type: string, right: Right | NamedRight): readonly Statement[] {
   const { rules, named: rights, isBuiltIn } = typeOf(app, type);
   if (isNamedRight(right)) return [...(rights?.[right] ?? []), { paths: [] }];
   const { [right]: own = [], write = [] } = rules;
-  // A grant to nobody takes the place of the default. The rules that come with accounts keep their meaning.
-  if (app.isStrict && !(isBuiltIn && app.hasAccounts))
-    return [...own, ...(right === 'read' ? [] : write), { paths: [] }];
-  if (right === 'read') return own;
-  return [...own, ...write.filter(({ isDenial }) => isDenial || own.every((statement) => statement.isDenial))];
+  const stated = [...own, ...(right === 'read' ? [] : write)];
+  // A grant to nobody takes the place of the default. The rules that come with accounts let everybody read.
+  return app.hasRules && !(isBuiltIn && app.hasAccounts) ? [...stated, { paths: [] }] : stated;
 }
 
 /** The named rights that a type has. */

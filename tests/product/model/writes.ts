@@ -82,7 +82,7 @@ export function writeInFunction(before: Graph, actor: Actor, calls: readonly Cal
 
 /** Whose rights a function has, after it has changed `before` into `graph`. A renamed caller stays the same person. */
 export function callerIn(graph: Graph, before: Graph, actor: Actor): Actor {
-  if (!graph.app.isStrict) return 'operator';
+  if (!graph.app.hasRules) return 'operator';
   const person = graph.entities.get(before.personOf(actor)?.tag ?? '');
   return person ? { handle: String(person.values['handle']) } : actor;
 }

@@ -1,5 +1,6 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { withIntentions } from '#tests/support/intentions.ts';
 import { fieldOf, fieldsOf, typeOf, keptSize, lengthMax, refusedSize, shades } from '../model/app.ts';
 import type {
   AbstractType,
@@ -18,12 +19,17 @@ import { builtInType, withNewNames } from './names.ts';
 
 /** Writes the schema and the functions of an app, as its author would. `schema`: the text, if the author has edited it. */
 export function writeApp(folder: string, app: App, schema = schemaOf(app)): void {
-  writeFileSync(join(folder, 'instaface.graphql'), schema);
+  writeFileSync(join(folder, 'instaface.graphql'), accepted(app, schema));
   copyFileSync(join(import.meta.dirname, 'functions.mjs'), join(folder, 'functions.mjs'));
   const migrations = `export const migrations = { visit: '${app.types[0]?.name}' };`;
   const triggers = `export const triggers = ${JSON.stringify({ Mark: { create: true, update: watchedOfMarks(app), delete: true } })};`;
   const functions = ["export * from './functions.mjs';", migrations, triggers, ...app.types.flatMap(guardOf)];
   writeFileSync(join(folder, 'instaface.functions.mjs'), withNewNames(app, functions.join('\n')));
+}
+
+/** Random rules have escalations, and the model decides them like any other rule. */
+export function accepted({ hasAccounts, isSocial }: App, schema: string): string {
+  return withIntentions(schema, { ...(hasAccounts && { accounts: true }), social: isSocial, functions: '' });
 }
 
 /** The fields that the trigger of marks names. They follow from the drawn app, so that no draw shifts. */
@@ -56,39 +62,47 @@ export function schemaOf(app: App): string {
       `extend type ${app.person} { attachment: ${builtInType(app, 'PrivateFile')} @constraint(types: [".gpx"]) }`,
     ),
     ...app.namesakes.map((each) => namesakeText(app, each)),
-    fixedPart,
+    fixedPart(app.hasRules ? forAll : ''),
     ...(app.abandoned ?? []).map((data) => `extend schema @abandon(data: "${data}")`),
-    withNewNames(app, `extend type Mutation { callUnderRule(calls: JSON!): Boolean${access({ call: app.call })} }`),
-    ...(app.isStrict ? strictPart(app) : []),
+    withNewNames(
+      app,
+      `extend type Mutation { callUnderRule(calls: JSON!): Boolean${access({ call: app.call })}${app.hasRules && !hasGrant(app.call) ? forAll : ''} }`,
+    ),
+    ...(app.hasRules ? openTypes(app) : []),
   ].join('\n');
 }
 
+const forAll = ' @access(call: ["everybody"])';
+
+function hasGrant(rule: Rule): boolean {
+  return rule?.some(({ isDenial }) => !isDenial) === true;
+}
+
 /** A `Mark` tells a subscriber that it has got all earlier commits. The mutations are those of `functions.mjs`. */
-const fixedPart = `type Mark @entity { text: String, next: [Mark!]! @association(type: "marks") }
+const fixedPart = (
+  rule: string,
+): string => `type Mark @entity { text: String, next: [Mark!]! @association(type: "marks") }
 extend type Query { relayLive(request: JSON!, asOperator: Boolean!): JSON @async(live: true) @visitors }
 type Counted { count: Int!, entities: [Entity!]! }
 extend type Mutation {
-  callForValue(calls: JSON!): Counted!
-  relay(request: JSON!, asOperator: Boolean!): Boolean! @async
-  callForNothing(calls: JSON!): Boolean
-  callForOne(calls: JSON!): Entity
-  callForRequired(calls: JSON!): Entity!
-  callForList(calls: JSON!): [Entity!]!
+  callForValue(calls: JSON!): Counted!${rule}
+  relay(request: JSON!, asOperator: Boolean!): Boolean! @async${rule}
+  callForNothing(calls: JSON!): Boolean${rule}
+  callForOne(calls: JSON!): Entity${rule}
+  callForRequired(calls: JSON!): Entity!${rule}
+  callForList(calls: JSON!): [Entity!]!${rule}
   callForVisitors(calls: JSON!, caller: String): [Entity!]! @visitors
-  makeMistake(calls: JSON!, mistake: String!): Boolean
+  makeMistake(calls: JSON!, mistake: String!): Boolean${rule}
   describe(query: String!, id: ID!, fields: [String!]!, calls: JSON!, asOperator: Boolean!): Boolean @visitors
   answer(calls: JSON!, questions: JSON!): Boolean @visitors
-  orderJobs(jobs: JSON!): Boolean
-  changeJobs(changes: JSON!, refuses: Boolean!): Boolean
+  orderJobs(jobs: JSON!): Boolean${rule}
+  changeJobs(changes: JSON!, refuses: Boolean!): Boolean${rule}
 }`;
 
 /** The types that the model does not know stay open. */
-function strictPart({ namesakes }: App): string[] {
+function openTypes({ namesakes }: App): string[] {
   const open = ['Mark', ...namesakes.filter(({ kind }) => kind === 'entity').map(({ name }) => name)];
-  return [
-    'extend schema @strict',
-    ...open.map((name) => `extend type ${name} @access(read: ["everybody"], write: ["everybody"])`),
-  ];
+  return open.map((name) => `extend type ${name} @access(read: ["everybody"], write: ["everybody"])`);
 }
 
 function namesakeText(app: App, { name, kind }: App['namesakes'][number]): string {
@@ -157,7 +171,7 @@ function typeText(app: App, { name, isBuiltIn, key, combination, properties, rul
     ...linesOf(app, ownProperties, ownFields),
     ...app.throughs
       .filter(({ type, isBuiltIn: isGiven }) => type === name && !isGiven)
-      .map((list) => withNewNames(app, throughText(list))),
+      .map((list) => withNewNames(app, throughText(app, list))),
   ];
   return `${declared(app, name, head.join(''))} {\n  ${lines.join('\n  ')}\n}`;
 }
@@ -206,9 +220,11 @@ function fieldText(app: App, field: Field): string {
   return `${name}: ${type}${stated.length === 0 ? '' : ` @association(${stated.join(', ')})`}${constraintText(field)}${access({ read, add, remove })}`;
 }
 
-function throughText({ name, to, paths, except, repeats, read }: Through): string {
+function throughText(app: App, { name, to, paths, except, repeats, read }: Through): string {
+  // What `except` leaves out may tell of hidden associations.
+  const isOpen = app.hasRules && except.length > 0 && !hasGrant(read);
   const more = `${except.length === 0 ? '' : `, except: ${literal(except)}`}${repeats ? ', repeats: true' : ''}`;
-  return `${name}: [${to}!]! @through(paths: ${literal(paths)}${more})${access({ read })}`;
+  return `${name}: [${to}!]! @through(paths: ${literal(paths)}${more})${access({ read })}${isOpen ? ' @access(read: ["everybody"])' : ''}`;
 }
 
 /** Each statement has a directive of its own. */

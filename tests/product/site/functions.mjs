@@ -51,7 +51,7 @@ export async function relayLive({ request, asOperator }, client) {
   return data?.it ?? null;
 }
 
-export const routes = { executeAll: { method: 'GET', path: '/api/execute' } };
+export const routes = { executeAll: { method: 'GET', path: '/api/execute', call: ['everybody'] } };
 
 /** Executes documents with the rights of its caller, and answers the data of the last one. */
 export async function executeAll(request, client) {

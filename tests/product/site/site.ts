@@ -14,7 +14,7 @@ import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
 import type { Actor } from '../model/graph.ts';
 import { advisedLines, findingsAt, type Accepting } from './acceptance.ts';
-import { schemaOf, writeApp } from './app-files.ts';
+import { accepted, schemaOf, writeApp } from './app-files.ts';
 import type { Request } from './documents.ts';
 import { EmbeddedHost, InProcessHost, UpHost, type Host } from './hosts.ts';
 import { withNewNames } from './names.ts';
@@ -194,7 +194,7 @@ export class Site {
 
   /** Restarts a node with this schema, and then with that of the app. Returns why the first start has failed. */
   async failToStart(nth: number, schema: string): Promise<string> {
-    writeFileSync(join(this.folder, 'instaface.graphql'), schema);
+    writeFileSync(join(this.folder, 'instaface.graphql'), accepted(this.#app, schema));
     const failure = await this.#host?.restart(nth, false).then(() => undefined, String);
     writeApp(this.folder, this.#app, this.#schema);
     await this.#host?.restart(nth, false);

@@ -26,7 +26,7 @@ export const functionSteps = {
     weight: 5,
     async play(run, draws) {
       // Under rules, most changes that are drawn for an operator would be refused.
-      const restricted = run.app.isStrict ? run.drawClient(draws, 0.1) : undefined;
+      const restricted = run.app.hasRules ? run.drawClient(draws, 0.1) : undefined;
       const changes = run.changes(draws, restricted?.().actor ?? 'operator').several(run.graph, draws.between(1, 3));
       const kept = changes.filter(({ act }) => act !== 'delete');
       const last = changes.at(-1)?.act === 'delete' ? undefined : kept.at(-1);
@@ -78,7 +78,7 @@ export const functionSteps = {
       await readInFunction(run, draws, run.operator());
       if (!run.app.hasRules) return;
       const { aside } = draws;
-      for (const handle of aside.some(run.app.isStrict ? 1 : 0.2, [null, ...handles]))
+      for (const handle of aside.some(run.app.hasRules ? 1 : 0.2, [null, ...handles]))
         await readInFunction(run, aside, run.as(handle));
     },
   },

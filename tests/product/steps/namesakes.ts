@@ -11,7 +11,7 @@ export const namesakeSteps = {
 async function showLogos(run: Run): Promise<void> {
   const file = await photo('logo');
   const url = await run.sendPicture(new Blob([file]));
-  deepStrictEqual(await download(run.site.urls[0] ?? '', url, file), run.app.isStrict ? 'copy' : 'same');
+  deepStrictEqual(await download(run.site.urls[0] ?? '', url, file), run.app.hasRules ? 'copy' : 'same');
   const mutate = async (field: string): Promise<unknown> => {
     const { data, errors } = await run.ask(
       run.operator(),

@@ -230,8 +230,8 @@ async function moveInto(run: Run, draws: Draws, graph: Graph): Promise<void> {
   for (const name of pictures.filter((each) => graph.all().some(({ values }) => values['cover'] === idOf(each)))) {
     const response = await fetch(`${site.urls[0]}/${site.ids.get(idOf(name))}`);
     const text = await response.text();
-    // These files cannot be decoded, so a strict app finds them and refuses to serve them.
-    if (run.app.isStrict) deepStrictEqual(response.status, 415);
+    // These files cannot be decoded, so an app with rules finds them and refuses to serve them.
+    if (run.app.hasRules) deepStrictEqual(response.status, 415);
     else deepStrictEqual(text, pictureFile(name));
   }
   await run.sendPictures();

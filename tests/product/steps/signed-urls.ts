@@ -29,7 +29,7 @@ async function showPortrait(run: Run, draws: Draws): Promise<void> {
   const stored = await send(file);
   await set({ badge: await send(await photo('badge', badgeBytesMax(app) + 1)) }, ['TOO_LARGE']);
   await set({ portrait: stored, badge: await send(await photo('badge', badgeBytesMax(app))) });
-  const shown = app.isStrict ? 'copy' : 'same';
+  const shown = app.hasRules ? 'copy' : 'same';
   const addresses = new Set([stored]);
   const clients = [run.operator, ...Array.from({ length: 4 }, () => run.drawClient(draws, 0))];
   for (const who of clients.map((client) => client()).filter(({ isRefused }) => !isRefused)) {

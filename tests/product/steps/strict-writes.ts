@@ -1,4 +1,4 @@
-/** In a strict app, people write no undeclared properties and no times in the future. */
+/** In an app with rules, people write no undeclared properties and no times in the future. */
 import type { Draws } from '../draw/draws.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
@@ -30,7 +30,7 @@ async function refuseExtra(
   extra: (input: { readonly properties?: object }) => object,
 ): Promise<void> {
   const withExtra = ({ name: own, input }: Operation) => ({ [own]: { ...input, ...(own === name && extra(input)) } });
-  for (let tries = 0; run.app.isStrict && tries < 50; tries++) {
+  for (let tries = 0; run.app.hasRules && tries < 50; tries++) {
     const client = run.drawClient(draws, 0);
     const { actor, refusal } = client();
     const drawn = run.changes(draws, actor).any(run.graph);

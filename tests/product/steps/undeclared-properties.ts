@@ -1,4 +1,4 @@
-/** An operator stores an undeclared property, which a strict app hides from everybody else, and purges it. */
+/** An operator stores an undeclared property, which an app with rules hides from everybody else, and purges it. */
 import { deepStrictEqual } from 'node:assert/strict';
 import type { Draws } from '../draw/draws.ts';
 import { idOf, View } from '../model/reads.ts';
@@ -31,7 +31,7 @@ async function readAndPurge(run: Run, draws: Draws): Promise<void> {
     // Later rounds get cached answers.
     for (const who of [...clients, ...clients, ...clients]) {
       const view = new View(run.graph, who.actor);
-      const shown = run.app.isStrict && who.actor !== 'operator' ? undefined : stored;
+      const shown = run.app.hasRules && who.actor !== 'operator' ? undefined : stored;
       const found = itOf(await run.ask(who, { query, variables: { ids } }, { node })) as readonly ({
         readonly properties: Record<string, unknown>;
       } | null)[];

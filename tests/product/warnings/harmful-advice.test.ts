@@ -1,7 +1,7 @@
 // Goal: an edit that gives a right is never advised, nor one that keeps coaches from accepting applicants.
 // Method: for each schema the obvious edit is harmful. The real evaluation shows that, and then judges what the warning advises.
 import { expect, test } from 'vitest';
-import { withEscalations } from '#server/checks/escalations/warn-of-escalations.ts';
+import { withAllFindings } from '#server/checks/escalations/testing/findings.ts';
 import { mayGiveRight } from '#server/checks/advice/gained-rights.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { withPeople } from '#server/declarations/testing/rule-designs.ts';
@@ -17,7 +17,7 @@ const read = (text: string) => readDeclarations({ text, modules });
 
 /** The schema after each advised edit. */
 function advised(text: string): readonly string[] {
-  const warnings = [...withEscalations(read(text)).escalations.keys()];
+  const warnings = [...withAllFindings(read(text)).escalations.keys()];
   expect(warnings).not.toEqual([]);
   return warnings.flatMap((warning) => applyAdvice(text, adviceIn(warning)) ?? []);
 }

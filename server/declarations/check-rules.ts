@@ -1,7 +1,7 @@
 /** Finds what the rules of a schema probably do not mean. */
 import type { ASTNode } from 'graphql';
 import { isNever, withoutIds } from '#server/graph/rules/logic.ts';
-import { conditionsIn, entityRights, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
+import { conditionsIn, isForAll, noRule, type AccessRules } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { recipes } from './recipes.ts';
 import { clauseKey } from './digest.ts';
@@ -11,54 +11,35 @@ import { inWords } from './in-words.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
 
-interface WarningOptions extends RuleContext {
+interface CheckOptions extends RuleContext {
   readonly errors: SchemaErrors;
-  readonly isStrict: boolean;
   readonly types: ReadonlyMap<string, Stated>;
   readonly properties: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
 }
 
 /** `firstRule`: a directive of the app. Built-in types are reported there, since the author has never seen their files. */
-export function warnOfRules(rules: AccessRules, options: WarningOptions, firstRule: ASTNode | undefined): void {
-  const { declared, objects, types, errors, isStrict } = options;
-  // The rules of jobs do not make an app one with rules.
-  if (firstRule === undefined && rules.subject === null) return;
+export function checkRules(rules: AccessRules, options: CheckOptions, firstRule: ASTNode | undefined): void {
+  const { declared, objects, types, errors } = options;
   for (const type of declared.entities.keys()) {
     const name = entityTypeName(declared, type);
     const object = objects.get(name);
     const stated = types.get(type) ?? new Stated();
-    const at = isBuiltIn(object) ? firstRule : object?.name;
-    const omission = omissionIn(stated, isBuiltIn(object) ? `the built-in ${name}` : name, isStrict);
-    if (at !== undefined && omission !== null) errors.warn(at, omission);
-    for (const right of ['create', 'update', 'delete']) compareWithWrite(stated, right, name, options);
+    const [at, what] = isBuiltIn(object) ? [firstRule, `the built-in ${name}`] : [object?.name, name];
+    // A refused change names its missing rule, but a hidden entity is just not there.
+    if (at !== undefined && !stated.grants.has('read'))
+      errors.warn(at, `no rule says who may read ${what}, so only operators may: see ${recipes.statedRules}`);
+    for (const right of ['create', 'update', 'delete']) refuseNarrowing(stated, right, name, errors);
   }
-  warnOfPublicEmail(rules, options);
+  refusePublicEmail(rules, options);
 }
 
-function omissionIn(stated: Stated, name: string, isStrict: boolean): string | null {
-  const omitted = entityRights.filter((right) => stated.ruleOfType(right, isStrict).grants === null);
-  if (stated.isBuiltIn || omitted.length === 0) return null;
-  if (!isStrict)
-    return `no rule says who may ${inWords(omitted)} ${name}, so everybody may: see ${recipes.withoutStrict}`;
-  // A refused change names its missing rule, but a hidden entity is just not there.
-  return omitted.includes('read')
-    ? `no rule says who may read ${name}, so only operators may: see ${recipes.statedRules}`
-    : null;
-}
-
-/** Authors expect `delete` beside `write` to add people, or to narrow them. Each kind of schema does only one of the two. */
-function compareWithWrite(stated: Stated, right: string, name: string, { errors, isStrict }: WarningOptions): void {
+/** Grants only add. One beside `write` that names nobody new is meant to narrow it, and would not. */
+function refuseNarrowing(stated: Stated, right: string, name: string, errors: SchemaErrors): void {
   const [at, own = [], write = []] = [stated.lists.get(right), stated.grants.get(right), stated.grants.get('write')];
   const lacking = inWords(notCovered(write, own).map(({ clause }) => clause.text));
-  if (at === undefined || isBuiltIn(at) || lacking === '') return;
-  const advice = `see ${isStrict ? recipes.rights : recipes.withoutStrict}`;
-  if (!isStrict && own.length > 0)
-    errors.warn(at, `${right} of ${name} replaces write, and takes that right from ${lacking}: ${advice}`);
-  if (isStrict && notCovered(own, write).length === 0)
-    errors[own.length === 0 ? 'add' : 'warn'](
-      at,
-      `${right} of ${name} only adds to write, and leaves that right to ${lacking}: ${advice}`,
-    );
+  if (at === undefined || lacking === '' || notCovered(own, write).length > 0) return;
+  const advice = `state create, update and delete in place of write, or take the right away with @deny`;
+  errors.add(at, `${right} of ${name} only adds to write, and leaves that right to ${lacking}: ${advice}`);
 }
 
 /** The grants that the others do not repeat. */
@@ -70,7 +51,7 @@ function notCovered(grants: readonly StatedClause[], others: readonly StatedClau
 }
 
 /** A handle is meant to be public. A subject is private if it is an email address, or if the type has a key besides. */
-function warnOfPublicEmail({ types }: AccessRules, options: WarningOptions): void {
+function refusePublicEmail({ types }: AccessRules, options: CheckOptions): void {
   const { declared, errors, objects, properties, subject } = options;
   const person = subject && declared.entities.get(subject.type);
   const property = subject && person?.properties.get(subject.property);
@@ -81,8 +62,8 @@ function warnOfPublicEmail({ types }: AccessRules, options: WarningOptions): voi
   const isPublic = grants === null || grants.some((grant) => !isNever(withoutIds(conditionsIn(grant))));
   const field = objects.get(type)?.fields?.find((each) => each.name.value === name);
   if (isEmail && isPublic && field)
-    errors.warn(
+    errors.add(
       field.name,
-      `visitors can list ${type}.${name}, with which people sign in: see ${recipes.privateFields}`,
+      `visitors can list ${type}.${name}, with which people sign in: add @access(read: ["self"]) to it, or @access(read: ["everybody"]) if that is meant`,
     );
 }

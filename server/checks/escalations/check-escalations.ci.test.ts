@@ -2,10 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { designs, withPeople } from '#server/declarations/testing/rule-designs.ts';
-import { withEscalations } from './warn-of-escalations.ts';
+import { withAllFindings } from './testing/findings.ts';
 
 function read(sdl: string) {
-  return withEscalations(readNodeSchema({ social: false, functions: '' }, withPeople(sdl)));
+  return withAllFindings(readNodeSchema({ social: false, functions: '' }, withPeople(sdl)));
 }
 
 describe.each(designs)('%s', (_, sdl, mistakes) => {
@@ -47,14 +47,6 @@ describe('@intended', () => {
     expect(club(intended, `extend type Club ${extension}`).warnings).toEqual([expect.stringContaining(warning)]);
   });
 
-  test.each([
-    ['', '@intended(who: "signedIn", may: ["write in another\'s name"])'],
-    ['@intended(who: "author", may: ["create Note"])', ''],
-  ])('stays silent if an earlier version warned because of a name: %s%s', (atType, atField) => {
-    const note = `type Note @entity @access(read: ["everybody"], create: ["signedIn"]) ${atType} { author: Person ${atField} }`;
-    expect(read(note).warnings).toEqual([]);
-  });
-
   test('gives way to a directive of the app', () => {
     const { warnings } = read('directive @intended(by: Int) on OBJECT extend type Person @intended(by: 1)');
     expect(warnings).toEqual([expect.stringContaining('a directive that the app defines')]);
@@ -74,5 +66,5 @@ test('a search that is cut says so', () => {
   const either = flags.map((flag) => `{ or: [{ ${flag}: { eq: 1 } }, { ${flag}: { eq: 2 } }] }`);
   const { warnings } = read(`type Box @entity @access(read: ["everybody"], where: { and: [${either.join()}] }) {
     ${flags.map((flag) => `${flag}: Int @index`).join(' ')} }`);
-  expect(warnings).toEqual([expect.stringContaining('warnings may be missing')]);
+  expect(warnings).toEqual([expect.stringContaining('findings may be missing')]);
 });
