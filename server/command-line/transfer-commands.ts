@@ -46,6 +46,7 @@ export function addTransferCommands(program: Command): void {
     .option('--dry-run', 'read the file, say what would be imported, and import nothing', false)
     .option('--skip-errors', 'leave out lines that cannot be imported, and write them to a file', false)
     .option('--allow-exposure', 'write entities before the associations by which rules hide them', false)
+    .option('--allow-incomplete', 'create entities without their required associations, which a later file has', false)
     .action(importCommand);
   withCluster(program.command('seed'), { isAboutFolder: true })
     .argument('<file>', 'the entities as JSON, by type; - for the standard input')

@@ -115,7 +115,7 @@ test('a table that was exported finds its entities again', async () => {
 test('batches of equal rows are all written, and only once', async () => {
   const { put, graph } = await newGraph();
   for (const count of [2_000, 2_001]) {
-    await put(`text\n${'the same\n'.repeat(count)}`, { type: 'Post' });
+    await put(`text\n${'the same\n'.repeat(count)}`, { type: 'Post', allowIncomplete: true });
     expect(await graph.query('{ posts { totalCount } }')).toEqual({ posts: { totalCount: count } });
   }
 });
@@ -123,7 +123,7 @@ test('batches of equal rows are all written, and only once', async () => {
 test('required associations can follow, also if their entities are too large for one commit', async () => {
   const { put, all } = await newGraph();
   const rows = (value: string): string => Array.from({ length: 700 }, (_, nth) => `p${nth},${value}\n`).join('');
-  await put(`id,text\n${rows('x'.repeat(7_000))}`, { type: 'Post' });
+  await put(`id,text\n${rows('x'.repeat(7_000))}`, { type: 'Post', allowIncomplete: true });
   await put(`from,to\n${rows('ada')}`, { edge: 'by' });
   await put(`id,author\n${rows('bob')}`, { type: 'Post' });
   expect(await all('posts(first: 1000, where: { author: { handle: { eq: "bob" } } })', 'id')).toHaveLength(700);

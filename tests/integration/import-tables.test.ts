@@ -28,6 +28,7 @@ const schema = `
   type Note @entity { text: String }
   type Plot @entity(key: "code") { code: String! near: [Plot!]! }
   type Barn @entity { near: [Plot!]! }
+  type Bed @entity(key: "code") { code: String! plot: Plot! next: Bed }
   type Harvest @entity { plot: Plot! @association(type: "grownon", inverse: "yields", onDelete: CASCADE) }`;
 
 const folder = testFolder();
@@ -287,5 +288,36 @@ describe('an export', () => {
     await second.put(text);
     expect((await second.put(text)).summary).toMatchObject({ linesReplayed: 3 });
     expect(await second.graph.query(counts)).toEqual(await first.graph.query(counts));
+  });
+});
+
+describe('an entity without its required association', () => {
+  async function withPlot() {
+    const { graph, put } = await newGraph();
+    await put('code\np', { type: 'Plot' });
+    const codes = async (list: string) =>
+      (await graph.query<{ all: { nodes: { code: string }[] } }>(`{ all: ${list} { nodes { code } } }`)).all.nodes
+        .map(({ code }) => code)
+        .toSorted();
+    return { put, codes };
+  }
+
+  test('is refused if the column is missing, or if only an edge names it', async () => {
+    const { put, codes } = await withPlot();
+    await expect(put('code\na', { type: 'Bed' })).rejects.toThrow('line 2: plot is empty, but a new Bed requires it');
+    await expect(put('from,to\na,b', { edge: 'Bed.next' })).rejects.toThrow('does not exist');
+    expect(await put('code\na', { type: 'Bed', skipErrors: true })).toMatchObject({ summary: { linesLeftOut: 1 } });
+    expect(await codes('beds')).toEqual([]);
+    await put('code\na', { type: 'Bed', allowIncomplete: true });
+    await put('from,to\na,p', { edge: 'Bed.plot' });
+    expect(await codes('beds(where: { plot: {} })')).toEqual(['a']);
+  });
+
+  test.each([false, true])('is left out and counted with --skip-errors (exposure: %s)', async (allowExposure) => {
+    const { put, codes } = await withPlot();
+    const options = { skipErrors: true, allowExposure };
+    const beds = await put('code,plot,next\na,p,b\nb,,a\nc,gone,a\nd,p,', { ...options, type: 'Bed' });
+    expect(beds.summary).toMatchObject({ peopleCreated: 2, linesLeftOut: 3 });
+    expect(await codes('beds')).toEqual(['a', 'd']);
   });
 });

@@ -94,27 +94,21 @@ test('entities and associations of declared types are imported, with values of t
   );
 });
 
-test('an import of entities tells which required associations they still lack', async () => {
-  const notices: string[] = [];
-  const options = { urls: cluster.urls, onProgress: () => {}, onNotice: (text: string) => void notices.push(text) };
-  const lack = () => notices.splice(0).filter((text) => text.includes('required'));
+test('entities lack a required association only with --allow-incomplete, until a later file has it', async () => {
+  const options = { urls: cluster.urls, onProgress: () => {} };
   const file = write('reviews.csv', 'code,text\nr1,Long\n');
-  await importFile({ ...options, file, type: 'Review' });
-  expect(lack()).toEqual([
-    expect.stringMatching(/^The new Review entities lack the required `place`. Import the about associations/),
-  ]);
+  await expect(importFile({ ...options, file, type: 'Review' })).rejects.toThrow('--allow-incomplete');
+  await instaface('import', file, '--type', 'Review', '--allow-incomplete');
   await expect(ask('{ review(code: "r1") { place { name } } }')).rejects.toThrow(/place/);
-  await importFile({ ...options, file: write('about.txt', 'r1 7\nr2 7\n'), edge: 'about' });
-  expect(lack()).toEqual([]);
+  await importFile({ ...options, file: write('about.txt', 'r1 7\n'), edge: 'about' });
   expect(await ask('{ review(code: "r1") { place { name } } }')).toEqual({ review: { place: { name: '7' } } });
 });
 
 test('an empty cell of a required association is refused for a new entity, and keeps that of an old one', async () => {
-  const notices: string[] = [];
   const options = { urls: cluster.urls, type: 'Review', onProgress: () => {} };
   const importRows = (rows: string, skipErrors = false) => {
     const file = write('cells.csv', `code,text,place\n${rows}\n`);
-    return importFile({ ...options, file, skipErrors, onNotice: (text) => void notices.push(text) });
+    return importFile({ ...options, file, skipErrors });
   };
   await importFile({ ...options, type: 'Place', file: write('places.csv', 'name,size\nInn,1\n') });
   const read = (code: string) => ask(`{ review(code: "${code}") { text place { name } } }`);
@@ -126,7 +120,7 @@ test('an empty cell of a required association is refused for a new entity, and k
   await importRows('c1,New,\nc2,B,Inn');
   expect(await read('c1')).toEqual({ review: { text: 'New', place: { name: 'Inn' } } });
   await importRows('c3,C,', true);
-  expect(notices.filter((text) => text.includes('is empty'))).toEqual([expect.stringContaining('will lack it')]);
+  expect(await read('c3')).toEqual({ review: null });
 });
 
 test('a table with long texts is sent in requests that a node takes', async () => {

@@ -19,6 +19,8 @@ export interface NamedKind {
   readonly singular: string;
   /** The type has no key. If a file names its entities, the undeclared property `id` keeps these names. */
   readonly isKeyless?: true;
+  /** The fields of the associations without which the import creates no such entity. */
+  readonly required: readonly string[];
 }
 
 /** A single association whose other end a column can name. */
@@ -27,6 +29,7 @@ export interface ForeignKey {
   /** The association type. */
   readonly type: string;
   readonly to: NamedKind;
+  readonly isRequired: boolean;
   /** The operation that makes it lead from one id to another, in place of where it led before. */
   readonly operation: (from: string, to: string) => object;
 }
@@ -50,11 +53,9 @@ export interface ImportKinds {
   readonly associationFields: readonly { readonly field: string; readonly type: string; readonly isList: boolean }[];
   /** Those that a column can hold, by field. */
   readonly foreignKeys: ReadonlyMap<string, ForeignKey>;
-  /** The associations that entities of `from` and `to` must have, and that the edges of this import are not. */
-  readonly lacking: ReturnType<typeof requiredOf>;
 }
 
-const user: NamedKind = { type: 'User', key: 'handle', singular: 'user' };
+const user: NamedKind = { type: 'User', key: 'handle', singular: 'user', required: [] };
 const text: ValueKind = 'text';
 
 /** Users and their friendships, as far as they are known without a cluster. They are imported without `--type` and `--edge`. */
@@ -72,7 +73,6 @@ export const friends: ImportKinds = {
   edgeProperties: new Map(),
   associationFields: [],
   foreignKeys: new Map(),
-  lacking: [],
 };
 
 /** Tables of an app's types often have these columns. They become undeclared properties, since the cluster sets the fields. */
@@ -84,15 +84,21 @@ export const ofEveryEntity: ReadonlyMap<string, ValueKind> = new Map([
 interface WantedKinds {
   readonly type?: string;
   readonly edge?: string;
+  readonly allowIncomplete?: boolean;
 }
 
 /** Throws UsageError if the nodes declare no such types. */
 export async function kindsOf(client: Client, wanted: WantedKinds): Promise<ImportKinds> {
-  const types = await askForDeclaredTypes(client);
+  const declared = await askForDeclaredTypes(client);
+  const types = wanted.allowIncomplete === true ? declared.map(requiringNothing) : declared;
   const { type, edge } = wanted;
   const owners = types.filter((each) => type === undefined || each.type === type);
   const kinds = chosenKinds(types, edge === undefined ? wanted : { ...wanted, edge: associationTypeOf(edge, owners) });
   return { ...kinds, hidesUndeclared: await hidesUndeclared(client) };
+}
+
+function requiringNothing(type: DeclaredType): DeclaredType {
+  return { ...type, associations: type.associations.map((each) => ({ ...each, isRequired: false })) };
 }
 
 /** The association type that `--edge` names: by itself, or by its field, as in `tags` and `Photo.tags`. Throws UsageError if several fit. */
@@ -139,13 +145,13 @@ function noAssociation(edge: string | undefined, type: string | undefined, types
 
 function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): ImportKinds {
   const kind = namedKind(owner);
-  const foreignKeys = owner.associations.flatMap(({ field, input, type, isList, to, properties }) => {
+  const foreignKeys = owner.associations.flatMap(({ field, input, type, isList, isRequired, to, properties }) => {
     const target = to.length === 1 ? types.find((each) => each.type === to[0]) : undefined;
     if (isList || target === undefined) return [];
     const operation = (from: string, id: string): object => ({
       [owner.update]: { id: from, [input]: properties.length === 0 ? id : { id } },
     });
-    return [[field, { field, type, to: namedKind(target), operation }] as const];
+    return [[field, { field, type, to: namedKind(target), isRequired, operation }] as const];
   });
   return {
     from: kind,
@@ -156,7 +162,6 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
     edgeProperties: new Map(),
     associationFields: owner.associations,
     foreignKeys: new Map(foreignKeys),
-    lacking: requiredOf(owner),
   };
 }
 
@@ -173,14 +178,12 @@ function withEdges(
     targets.length === 1
       ? targets[0]
       : targets.find(({ associations }) => associations.some(({ type }) => type === inverse));
-  const required = [...entities.lacking, ...(target === undefined || target === owner ? [] : requiredOf(target))];
   return {
     ...entities,
     to: target === owner ? entities.from : namedKind(target),
     association: edge,
     isSymmetric: inverse === edge,
     edgeProperties: kindsIn(properties),
-    lacking: required.filter(({ association }) => association !== edge && association !== inverse),
   };
 }
 
@@ -194,17 +197,12 @@ function kindsIn(properties: DeclaredType['properties']): ReadonlyMap<string, Va
   );
 }
 
-/** The associations without which the field of an entity cannot be read. */
-function requiredOf({ type: owner, associations }: DeclaredType) {
-  return associations
-    .filter(({ isRequired }) => isRequired)
-    .map(({ field, type }) => ({ owner, field, association: type }));
-}
-
 function namedKind(of: DeclaredType | undefined): NamedKind {
   if (of === undefined)
     throw new UsageError('The association leads to several types, so an import cannot find its ends.');
-  return { type: of.type, key: of.key ?? 'id', singular: of.singular, ...(of.key === null && { isKeyless: true }) };
+  const { associations, key, singular, type } = of;
+  const required = associations.filter(({ isRequired }) => isRequired).map(({ field }) => field);
+  return { type, key: key ?? 'id', singular, required, ...(key === null && { isKeyless: true }) };
 }
 
 /** The `plain` titles under which tables have the key of an entity of this kind: `Person`, `person_id`, `Person.handle`. */

@@ -27,7 +27,7 @@ interface NamedEntity extends Pick<EntityRecord, 'line' | 'text' | 'properties' 
   readonly name: string;
   /** Unlike the name, it is unique among the entities of both types. */
   readonly key: string;
-  /** A foreign key names it, or an edge if it has no key. So it is not created. */
+  /** A foreign key names it, or an edge if it has no key or requires an association. So it is not created. */
   readonly mustExist: boolean;
 }
 
@@ -138,7 +138,9 @@ export class NamedEntities extends EntityWriter {
       if (known !== undefined && given === null) return;
       const properties = given === null ? null : { ...known?.properties, ...given };
       const { line, text } = record;
-      const mustExist = record.kind === 'edge' && (record.foreignKey !== undefined || kind.isKeyless === true);
+      const mustExist =
+        record.kind === 'edge' &&
+        (record.foreignKey !== undefined || kind.isKeyless === true || kind.required.length > 0);
       const createdAt = (record.kind === 'node' ? record.createdAt : undefined) ?? known?.createdAt;
       const endNames = record.kind === 'node' ? record.endNames : undefined;
       wanted.set(key, { endNames, line, text, kind, name, key, properties, createdAt, mustExist });

@@ -54,11 +54,11 @@ export async function checkForeignGraph(
     columnTitle: (property) => graph.values.otherTitle(property),
     progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
     records: async function* () {
-      if (foreignKeys.length === 0) return yield* readAgain();
-      const required = kinds.lacking.map(({ field }) => field).filter((field) => foreignKeys.includes(field));
-      const split = (record: EntityRecord) => splitForeignKeys(record, kinds, required);
+      if (foreignKeys.length + kinds.from.required.length === 0) return yield* readAgain();
+      const split = (record: EntityRecord) => splitForeignKeys(record, kinds);
       for await (const some of readAgain())
         yield some.map((each) => (each?.kind === 'node' ? split(each).entity : each));
+      if (foreignKeys.length === 0) return;
       // After all entities, since one may refer to another further below.
       for await (const some of readAgain())
         yield some.flatMap((each) => (each?.kind === 'node' ? split(each).associations : []));

@@ -1,20 +1,16 @@
 /** Columns in a table of entities that hold the key of another entity, as tables of SQL databases have them. Each stands for a single association. */
 import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { ImportKinds } from './declared-types.ts';
+import type { ImportKinds, NamedKind } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
 import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests } from '#server/import-export/seed/look-up.ts';
 
-/**
- * The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. `required`: the
- * columns that a new entity must fill.
- */
+/** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
 export function splitForeignKeys(
   record: EntityRecord,
-  { foreignKeys, from: { isKeyless } }: ImportKinds,
-  required: readonly string[],
+  { foreignKeys, from: { isKeyless, required } }: ImportKinds,
 ): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
   const { line, text, name: from, properties, createdAt: time = null } = record;
   const all = Object.entries(properties ?? {});
@@ -33,11 +29,14 @@ export function splitForeignKeys(
   return { entity: { ...entity, properties: own, ...(endNames && { endNames }) }, associations };
 }
 
+interface Checking {
+  readonly client: Client;
+  readonly file: string;
+  readonly known: EntityNames;
+}
+
 /** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
-export async function checkForeignKeys(
-  graph: CheckedGraph,
-  { client, file, known }: { readonly client: Client; readonly file: string; readonly known: EntityNames },
-): Promise<void> {
+export async function checkForeignKeys(graph: CheckedGraph, { client, file, known }: Checking): Promise<void> {
   const inFile = new DiskMap('');
   /** The entities come before the associations. */
   const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
@@ -67,12 +66,13 @@ export async function checkForeignKeys(
   }
 }
 
-/** Describes the first row that would create an entity without a required association. Null if there is none. */
-export async function firstEmptyForeignKey(
+/** Throws UsageError for the first row that would create an entity without a required association. */
+export async function checkRequired(
   graph: CheckedGraph,
-  { client, kinds, known }: { readonly client: Client; readonly kinds: ImportKinds; readonly known: EntityNames },
-): Promise<string | null> {
-  if (!kinds.lacking.some(({ field }) => graph.foreignKeys.includes(field))) return null;
+  kind: NamedKind,
+  { client, file, known }: Checking,
+): Promise<void> {
+  if (kind.required.length === 0) return;
   const withEmptyCells = async function* (): AsyncGenerator<readonly EntityRecord[]> {
     for await (const records of graph.records()) {
       yield records.flatMap((record) => (record?.kind === 'node' && record.emptyField !== undefined ? record : []));
@@ -81,11 +81,17 @@ export async function firstEmptyForeignKey(
     }
   };
   for await (const some of inRequests(withEmptyCells())) {
-    const names = some.map(({ name }) => ({ kind: kinds.from, name }));
+    const names = some.map(({ name }) => ({ kind, name }));
     const row = some[(await known.lookUp(client, names)).indexOf(null)];
-    if (row !== undefined) return `line ${row.line}: ${row.emptyField} is empty, but a new ${row.type} requires it`;
+    if (row === undefined) continue;
+    throw new UsageError(
+      `${file}, line ${row.line}: ${missingField(row)}. Nothing was imported: give the key of the other end in a column ${row.emptyField}, leave out such rows with --skip-errors, or add --allow-incomplete if a later file has these associations.`,
+    );
   }
-  return null;
+}
+
+export function missingField({ emptyField, type }: EntityRecord): string {
+  return `${emptyField} is empty, but a new ${type} requires it`;
 }
 
 function isAssociation(record: ImportRecord): record is AssociationRecord {

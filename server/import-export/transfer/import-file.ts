@@ -9,7 +9,7 @@ import { openNotes, openSource, inFile, type EdgeImportOptions, type ImportSourc
 import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
-import { checkForeignKeys, firstEmptyForeignKey } from './foreign-keys.ts';
+import { checkForeignKeys, checkRequired } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
 import { asCopy, askForSchema } from './abandoned-data.ts';
 import { EntityNames } from './entity-names.ts';
@@ -75,12 +75,11 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     if (graph.hasCreatedAt && !target.maySetCreatedAt)
       options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
     if (kinds !== null) await findKeyless(graph, { client, kinds, known });
-    if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
-      await checkForeignKeys(graph, { client, file: options.file, known });
-    const empty = kinds && (await firstEmptyForeignKey(graph, { client, kinds, known }));
-    if (empty !== null && options.skipErrors !== true)
-      throw new UsageError(`${options.file}, ${empty}. Nothing was imported: fill or remove such rows.`);
-    if (empty !== null) options.onNotice?.(`Attention: ${options.file}, ${empty}. Such entities will lack it.`);
+    if (kinds !== null && options.skipErrors !== true) {
+      const checking = { client, file: options.file, known };
+      if (graph.foreignKeys.length > 0) await checkForeignKeys(graph, checking);
+      await checkRequired(graph, kinds.from, checking);
+    }
     const sender = new GraphSender(
       graph,
       { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
@@ -94,13 +93,6 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
     await untilMaterialized(client, sender.commitIndex);
     const materializedSeconds = (performance.now() - startedAt) / 1000;
-    if (sender.entities.created > 0)
-      for (const { owner, field, association } of (kinds?.lacking ?? []).filter(
-        (each) => !graph.foreignKeys.includes(each.field),
-      ))
-        options.onNotice?.(
-          `The new ${owner} entities lack the required \`${field}\`. Import the ${association} associations too: until then, that field fails or is null.`,
-        );
     return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
   } finally {
     known.close();

@@ -13,7 +13,7 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly createdAt?: string | undefined;
   /** For a type without a key: the names that its foreign keys hold, by field. They help to recognise it. */
   readonly endNames?: Readonly<Record<string, string>> | undefined;
-  /** A required association whose cell is empty. */
+  /** A required association whose cell is empty, or for which the file has no column. */
   readonly emptyField?: string | undefined;
   /** Files that the cluster must have before the entity (`EntityLine`). */
   readonly pictures?: Readonly<Record<string, string>>;

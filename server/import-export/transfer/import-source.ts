@@ -27,6 +27,8 @@ export interface ImportOptions {
 export interface EdgeImportOptions extends ImportOptions, Pick<FormatOptions, 'from' | 'to' | 'id' | 'columns'> {
   readonly type?: string;
   readonly edge?: string;
+  /** Creates entities without their required associations, which a later file has. */
+  readonly allowIncomplete?: boolean;
 }
 
 /** A file that can be read several times, and the files that an import writes beside it. */

@@ -25,19 +25,24 @@ export const adviceOnExposure = 'Nothing was imported: import with --allow-expos
  */
 export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options, kinds } = of;
+  // A row is left out together with a required association that is left out.
+  const mayLoseRequired = options.skipErrors === true && kinds !== null && kinds.from.required.length > 0;
   if (notes.get('progress') === null) {
     const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
     const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(of))) : noPaths;
     const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
     // After an interruption, a row without a key is recognised only if it was written with its foreign keys.
-    if (needsPaths || isOldestFirst || kinds?.from.isKeyless)
+    if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless)
       notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
   }
   const noted = notes.get('paths');
   if (noted === null) return null;
   const hiding = new HidingPaths(JSON.parse(noted) as PathsOfSchema);
   const types = [...(graph.ofExport?.associationTypes.keys() ?? [kinds?.association ?? ''])];
-  return hiding.isOldestFirst || graph.foreignKeys.length > 0 || types.some((type) => hiding.hides(type))
+  return hiding.isOldestFirst ||
+    mayLoseRequired ||
+    graph.foreignKeys.length > 0 ||
+    types.some((type) => hiding.hides(type))
     ? hiding
     : null;
 }

@@ -32,7 +32,7 @@ export async function inGroups(graph: CheckedGraph, ordering: Ordering): Promise
   try {
     if (graph.foreignKeys.length > 0) return await order(graph, ordering, { keepsRowsWhole: true });
   } catch (error) {
-    // Rows name each other in a large circle. Foreign keys that hide nothing can follow later.
+    // Rows name each other in a large circle. Foreign keys that are not required and hide nothing can follow later.
     if (!(error instanceof GroupTooLarge)) throw error;
   }
   return order(graph, ordering, { keepsRowsWhole: false });
@@ -48,7 +48,8 @@ async function order(
   const staged = new StagedGraph(keys);
   const isStaged = (record: ImportRecord): boolean =>
     record?.kind === 'edge'
-      ? hiding.hides(record.type) || (keepsRowsWhole && record.foreignKey !== undefined)
+      ? hiding.hides(record.type) ||
+        (record.foreignKey !== undefined && (keepsRowsWhole || record.foreignKey.isRequired))
       : record?.kind === 'node';
   let hasOthers = false;
   async function* rest(): OrderedGraph['rest'] {

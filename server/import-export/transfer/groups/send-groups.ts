@@ -2,7 +2,7 @@ import { CommitSize } from '#schema/commit-size.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { BatchRefused, BatchTooHeavy, type BatchAnswer } from '#server/import-export/seed/send-lines.ts';
 import type { DiskMap } from '../disk-map.ts';
-import { associationOperation, missingEnd } from '../foreign-keys.ts';
+import { associationOperation, missingEnd, missingField } from '../foreign-keys.ts';
 import { operationsIn, type EntityWriter, type RecordOperation } from '../import-batches.ts';
 import type { SentRecord } from '../import-records.ts';
 import type { HidingPaths } from './hiding-paths.ts';
@@ -92,6 +92,15 @@ export class GroupSender {
       const missing = Object.values(writer.keysOfEnds(edge)).filter((key) => !ids.has(key) && !own.has(key));
       if (missing.length > 0) this.#leaveOut([edge], missingEnd(edge));
       for (const key of missing) notes.set(`lost:${key}`, '');
+    }
+    for (const row of this.#kept(group.entities).filter((entity) => !ids.has(writer.keyOf(entity)))) {
+      const ofRow = group.associations.filter(({ line }) => line === row.line);
+      const lost = ofRow.find((edge) => edge.foreignKey?.isRequired === true && this.#leftOut.has(edge));
+      const emptyField = row.emptyField ?? lost?.foreignKey?.field;
+      if (emptyField === undefined) continue;
+      this.#leaveOut([row, ...ofRow], missingField({ ...row, emptyField }));
+      // Other rows of the group may name this one.
+      return this.#leaveOutIncomplete(group, ids);
     }
     if (group.needs.some((key) => notes.get(`lost:${key}`) !== null))
       this.#leaveOut(recordsOf(group), 'rules may hide it through something that is left out');
