@@ -34,6 +34,8 @@ const lost = { properties: lostProperties, version: 0 as LogIndex };
 export class PastReader extends Reader {
   readonly #session: ReadSession;
   readonly #index: LogIndex;
+  /** Whether a rule has failed because it needed something that is no longer known. */
+  hasGap = false;
 
   constructor(session: ReadSession, index: LogIndex) {
     super(session);
@@ -106,7 +108,7 @@ export class PastReader extends Reader {
       const before = this.#edgesBefore(key);
       const past = withChanges(prefix, before);
       const needsOrder = length === 1 && (past.edges.length > 1 || !past.complete);
-      if (needsOrder && before.values().some((edge) => edge?.properties === lostProperties)) throw new PastUnknown();
+      if (needsOrder && before.values().some((edge) => edge?.properties === lostProperties)) this.#failAtGap();
       return past;
     });
   }
@@ -117,6 +119,11 @@ export class PastReader extends Reader {
 
   /** The database has only the present. */
   protected override storedQuery(): never {
+    this.#failAtGap();
+  }
+
+  #failAtGap(): never {
+    this.hasGap = true;
     throw new PastUnknown();
   }
 
@@ -141,7 +148,11 @@ export class PastReader extends Reader {
   #effectsOn(key: CacheKey): readonly Effect[] {
     const effects = this.#session.effectsAfter(key, this.#index);
     if (effects !== undefined) return effects;
-    throw new GraphError(
+    throw this.historyGone();
+  }
+
+  historyGone(): GraphError {
+    return new GraphError(
       'HISTORY_GONE',
       `changes from commit ${this.#index + 1} on are no longer available: read the data again and subscribe from there`,
     );

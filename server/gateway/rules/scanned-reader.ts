@@ -11,7 +11,7 @@ import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-p
 import type { GraphReader, Reader } from '../context/reader.ts';
 import type { MemoReader } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
-import { unknownHolder } from './past-reader.ts';
+import { PastReader, unknownHolder } from './past-reader.ts';
 import { boundConditions } from '#server/graph/query/id-parameters.ts';
 import { StepMeter } from '../context/long-work.ts';
 import { bound } from '#server/graph/bound.ts';
@@ -118,7 +118,11 @@ export class ScannedReader implements ScannedGraph {
   }
 
   #decideWhenLoaded<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
-    if (this.#loading === null) return ifUnknown;
+    if (this.#loading === null) {
+      // An unknown search counts only if the conditions around it depend on it.
+      if (ifUnknown === false && this.#reader instanceof PastReader) this.#reader.hasGap = true;
+      return ifUnknown;
+    }
     // The next attempt repeats them. A query that is within the limit with a full cache must also be with an empty one.
     this.#reader.charge(-this.#lookups);
     return andThen(allOf(this.#loading), () => this.decide(attempt, ifUnknown));

@@ -1,10 +1,11 @@
 // Goal: subscribers receive only changes of entities that they can see, and a removal only if they could see the entity before. Method:
 // several people subscribe to one node in memory. Each hidden change is followed by a visible one, so no test has to wait for the absence
 // of an event.
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import type { Results } from '../result-stream.ts';
 import { clubSchema } from '../testing/club-schema.ts';
-import { TestGateway, textAt } from '../testing/test-gateway.ts';
+import { MemoryReadSession } from '../testing/memory-read-session.ts';
+import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 let gateway: TestGateway;
 let ada: string;
@@ -106,3 +107,36 @@ test('associations are sent to those who see both ends', async () => {
   await as('bob', `updateClub(input: { id: "${club}", members: { disconnect: ["${bob}"] } }) { club { id } }`);
   expect(await next(toBob)).toMatchObject({ from: club, to: bob, kind: 'REMOVED', totalCount: 0 });
 });
+
+test.each([
+  ['a value of the entity', 'where: { isPublic: { eq: true } }', 'HISTORY_GONE'],
+  ['a value of the caller', 'caller: { isActive: { eq: true } }', 'HISTORY_GONE'],
+  ['no value', null, undefined],
+])(
+  'if former values are lost and a rule needs %s, the subscription skips no visible change',
+  async (_, condition, code) => {
+    gateway = new TestGateway(
+      schemaWith(`extend schema @strict
+      type Person @entity(key: "login") @subject @access(read: ["everybody"], write: ["self"]) {
+        login: String!
+        isActive: Boolean @index
+      }
+      type Note @entity @access(read: ["author"], write: ["author"]) ${condition ? `@access(read: ["signedIn"], ${condition})` : ''} {
+        isPublic: Boolean @index
+        author: Person!
+      }`),
+    );
+    ada = await as('ada', 'createPerson(input: { login: "ada" }) { person { id } }');
+    bob = await as('bob', 'createPerson(input: { login: "bob", isActive: true }) { person { id } }');
+    const note = await as('ada', `createNote(input: { author: "${ada}", isPublic: true }) { note { id } }`);
+    const stream = await follow('bob', 'entitiesChanged(types: ["Note"], FROM) { entityId }');
+    using _lost = vi.spyOn(MemoryReadSession.prototype, 'pastValue').mockReturnValue(undefined);
+    await as('ada', `deleteNote(input: { id: "${note}" }) { deletedId }`);
+    await as('bob', `updatePerson(input: { id: "${bob}", isActive: false }) { person { id } }`);
+    const own = await as('bob', `createNote(input: { author: "${bob}" }) { note { id } }`);
+    const { value } = await stream.next();
+    expect(value).toMatchObject(
+      code ? { errors: [{ extensions: { code } }] } : { data: { entitiesChanged: { entityId: own } } },
+    );
+  },
+);

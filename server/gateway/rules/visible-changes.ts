@@ -3,6 +3,8 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { lostProperties } from '#server/graph/query/scan.ts';
+import { callersOf } from '#server/graph/rules/callers.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import { readAtOneIndex } from '../context/read-at-one-index.ts';
@@ -79,7 +81,11 @@ export class VisibleChanges {
       const actor = { ...this.#actor, ...(person === null ? { subject: null } : { person }) };
       const past = new PastReader(session, index as LogIndex);
       const wasVisible = await sees({ ...now, actor, reader: past }, about).catch(falseIfUnknown);
+      const caller =
+        wasVisible || person === null || callersOf(this.#declarations).length === 0 ? null : await past.entity(person);
       await past.untilFilled();
+      // To go on would skip a change that the subscriber may have had the right to see.
+      if (!wasVisible && (past.hasGap || caller?.properties === lostProperties)) throw past.historyGone();
       return wasVisible;
     };
     // The earlier commits of a large deletion may have removed what gave the right to read, or what denied it.
