@@ -235,6 +235,8 @@ withCluster(program.command('add'))
   .option('--learner', 'keep it a learner, which copies the log and does not vote', false)
   .action(async (id: string, options) => {
     const { peerUrl, publicUrl, learner, urls, json } = options;
+    if ((peerUrl === undefined) !== (publicUrl === undefined))
+      throw new UsageError('Give both --peer-url and --public-url, or neither.');
     const given = peerUrl !== undefined && publicUrl !== undefined ? { peerUrl, publicUrl } : null;
     const node = { id, dataFolder: options.data };
     const plan = given === null || isPlannedAddress(node, given.peerUrl) ? planNewNode(node) : null;
@@ -307,6 +309,13 @@ function clusterCommand(
     print(await act(command.opts<ClusterFlags>(), ...command.args));
   });
 }
+
+// An empty word usually comes from a variable of the shell that is not set. It must not stand for the default, or for this folder.
+program.hook('preSubcommand', (_, command) => {
+  const at = command.name() === 'test' ? -1 : process.argv.findIndex((word) => /^(--[\w-]+=)?$/.test(word));
+  const name = process.argv[at] || process.argv[at - 1];
+  if (at >= 0) program.error(`error: the value after ${name} is empty. Give one, or leave it out.`);
+});
 
 try {
   await program.parseAsync();

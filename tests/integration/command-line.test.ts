@@ -33,6 +33,8 @@ test.each([
   [2, 'an unknown option', ['status', '--jsno']],
   [2, 'a value that is not allowed', ['up', '--nodes', '0']],
   [2, 'a missing argument', ['import']],
+  [2, 'an empty argument', ['types', '--schema', '']],
+  [2, 'an empty value', ['commits', '--entity=']],
   [2, 'no command', []],
   [0, 'a question for help', ['up', '--help']],
 ])('the exit code is %i after %s', async (code, _what, words) => {
