@@ -271,7 +271,7 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
   #writes({ create, update, delete: remove, createInput, updateInput, type }: EntityOperations): string {
     return `  ${create}(input: ${this.#input(createInput)}): ${this.#name(type)};
   ${update}(input: ${this.#input(updateInput)}): ${this.#name(type)};
-  ${remove}(input: { readonly id: Reference }): null;
+  ${remove}(input: { readonly id: Reference }): undefined;
 `;
   }
 
@@ -280,7 +280,7 @@ ${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
       .filter(([name]) => !this.#operations.some(({ one }) => one === name))
       .map(
         ([name, { description }]) =>
-          `    /** ${description} */\n    ${name}(paths: string | readonly (string | null)[] | null): null;\n`,
+          `    /** ${description} */\n    ${name}(paths: string | readonly (string | null)[] | null): undefined;\n`,
       )
       .join('');
   }

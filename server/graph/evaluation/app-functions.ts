@@ -17,6 +17,7 @@ import { CallerGraph } from './caller-graph.ts';
 import type { Command, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
+import { withoutNoOpChanges } from './no-op-changes.ts';
 import { Refusal } from './refusal.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
@@ -210,8 +211,9 @@ export class CalledFunctions {
     validateCommand(change, declarations);
     let results: readonly OperationResult[];
     try {
+      const operations = withoutNoOpChanges(change, this.#functionContext.now);
       results = draft.allOrNothing((step) => {
-        const own = this.#evaluateOn(step, change);
+        const own = this.#evaluateOn(step, { ...change, operations });
         end?.(step);
         return own;
       });

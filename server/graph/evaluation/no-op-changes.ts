@@ -1,14 +1,14 @@
 /**
- * An upsert needs no right for what is already as it says, if the client may read that. So such operations are left out before the rules see them.
- * Those about hidden values stay, whether they change them or not: otherwise a refusal would tell a wrong guess from a right one.
+ * Leaves out the operations that only repeat what the client reads, before the rules see them: all of an upsert, and each single association.
+ * So a form can send back what it has read. That needs no right, and the `null` of a hidden association does not remove it. Other operations
+ * about hidden values stay, whether they change them or not: otherwise a refusal would tell a wrong guess from a right one.
  */
 import type { Declarations } from '../declarations.ts';
 import type { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
-import { rightsOf } from '../rules/read-rights.ts';
-import type { CallerGraph } from './caller-graph.ts';
-import type { Operation, OperationOf } from './command.ts';
+import { CallerGraph } from './caller-graph.ts';
+import type { Command, Operation, OperationOf } from './command.ts';
 import { addAssociation, setAssociation } from './evaluate-association.ts';
 import { updateEntity } from './evaluate-entity.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
@@ -24,21 +24,23 @@ interface Graphs {
   readonly caller: CallerGraph;
 }
 
-/** `positions`: those of the operations of upserts that have found their entity. All operations keep their positions. Throws KeysMissing. */
+/** `ofUpserts`: the positions of the operations of upserts that have found their entity. All operations keep their positions. Throws KeysMissing. */
 export function withoutNoOpChanges(
-  operations: readonly Operation[],
-  positions: ReadonlySet<number>,
-  graphs: Graphs,
+  { actor, operations }: Pick<Command, 'actor' | 'operations'>,
+  whole: RemainingGraph,
+  ofUpserts?: ReadonlySet<number>,
 ): readonly Operation[] {
-  const { declarations } = graphs.whole.draft;
+  const { declarations } = whole.draft;
+  if (actor === undefined || declarations.rules === undefined) return operations;
+  const graphs = { whole, caller: new CallerGraph(whole, actor) };
   const kept: Operation[] = [];
   return readEach([...operations.entries()], ([position, operation]): Operation => {
-    if (positions.has(position) && isChange(operation)) {
+    if (operation.kind === 'set-association' || (ofUpserts?.has(position) && isChange(operation))) {
       const id = operation.kind === 'update-entity' ? operation.id : operation.from;
       const isNoOp =
         typeof id === 'number' &&
         isReadable(operation, id, graphs) &&
-        changesNothing(operation, graphs.whole) &&
+        (isRemoval(operation) || changesNothing(operation, whole)) &&
         !kept.some((earlier) => mayChangeSame(earlier, operation, declarations));
       // An update without properties only names the entity.
       if (isNoOp) return { kind: 'update-entity', id, expectedType: null, properties: {}, ifVersion: null };
@@ -54,7 +56,11 @@ function isChange(operation: Operation): operation is Change {
   );
 }
 
-/** Undeclared properties count as hidden, as they are in an app with rules. */
+function isRemoval(change: Operation): boolean {
+  return change.kind === 'remove-association' || (change.kind === 'set-association' && change.to === null);
+}
+
+/** Whether the client reads what the change names. Undeclared properties count as hidden, as they are in an app with rules. */
 function isReadable(change: Change, id: EntityId, { whole, caller }: Graphs): boolean {
   const { declarations } = whole.draft;
   const entity = whole.entity(id);
@@ -68,7 +74,7 @@ function isReadable(change: Change, id: EntityId, { whole, caller }: Graphs): bo
   }
   const { type, to } = change;
   // A hidden association looks like none.
-  if (to === null) return rightsOf(declarations).listOf(type).hasOpenEntries;
+  if (to === null) return caller.singleEnd(id, type).length === 0;
   const declared = declarations.associations.get(type)?.properties?.properties;
   return (
     typeof to === 'number' && names.every((name) => declared?.has(name)) && caller.association(id, type, to) !== null
@@ -104,6 +110,8 @@ function mayChangeSame(earlier: Operation, change: Change, { associations }: Dec
       earlier.id === change.id &&
       Object.keys(earlier.properties).some((name) => Object.hasOwn(change.properties, name))
     );
+  // Only an addition gives the client something to remove.
+  if (isRemoval(change) && (!('from' in earlier) || isRemoval(earlier))) return false;
   if (!('from' in earlier)) return earlier.kind === 'delete-entity';
   const types = earlier.kind === 'change-association-type' ? [earlier.type, earlier.newType] : [earlier.type];
   if (types.includes(change.type) && earlier.from === change.from) return true;

@@ -50,7 +50,9 @@ export function settle(
   command: Command,
   options: Omit<DraftOptions, 'isDeleting'> & { readonly progress?: CheckProgress | undefined },
 ): SettledCommand {
-  if (!command.operations.some(({ kind }) => kind === 'put-entity')) return { command, present: new Map() };
+  const mayRepeat = ({ kind }: Operation) =>
+    kind === 'put-entity' || (kind === 'set-association' && command.actor !== undefined);
+  if (!command.operations.some(mayRepeat)) return { command, present: new Map() };
   const { declarations, progress = new CheckProgress() } = options;
   const draft = new GraphDraft({ ...options, isDeleting: progress.leader?.isDeleting });
   const whole = new RemainingGraph({ draft, progress });
@@ -64,7 +66,7 @@ export function settle(
     at,
     ...associationsOf(command.operations, at).map((_, nth) => at + 1 + nth),
   ]);
-  const rest = withoutNoOpChanges(operations, new Set(positions), { whole, caller });
+  const rest = withoutNoOpChanges({ ...command, operations }, whole, new Set(positions));
   return { command: { ...command, operations: rest }, present };
 }
 
