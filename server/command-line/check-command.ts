@@ -8,15 +8,16 @@ import { locationOf } from '#server/declarations/type-nodes.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { leftOutOf, ownSchemaOf, queryTypesFile } from '#server/config/own-schema.ts';
 import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts';
-import { compareSchema } from '#server/checks/comparison/compare-schema.ts';
-import { ruleOutline } from '#server/checks/comparison/rule-outline.ts';
-import { describeFinding, refuses } from '#server/checks/comparison/schema-finding.ts';
+import { compareSchema } from '#server/checks/changes/compare-schema.ts';
+import { describeFinding } from '#server/checks/changes/schema-finding.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
 import { exposureOf } from '#server/checks/escalations/exposure.ts';
 import { triggeredBy, type TriggerOf } from '#server/checks/escalations/triggers.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
+import { ruleOutline } from './rule-outline.ts';
 import { terminalColumns } from './fitted-table.ts';
 import { mistakesInDocuments } from '#server/node/function-documents.ts';
 import { readCode } from '#server/node/functions-code.ts';
@@ -25,7 +26,7 @@ import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
 import { refused } from '#server/node/recover.ts';
 import { createLogger } from '#server/observability/logger.ts';
-import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
 import { graphAt } from './cluster-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
 import { databaseOf } from './start/cluster-plan.ts';
@@ -46,7 +47,7 @@ export function staleDocumentsOf({ functions, workingFolder }: OwnSchema, { type
   return functions ? mistakesInDocuments(readCode(functions), typeDefs, workingFolder) : [];
 }
 
-/** Returns the text to print. `usable` is false if a node would refuse the schema, or if stored data contradicts it. */
+/** Returns the text to print. `usable` is false if a node would refuse the schema. */
 export async function checkCommand(
   command: CheckCommand,
 ): Promise<{ readonly text: string; readonly usable: boolean }> {
@@ -85,10 +86,7 @@ export async function checkCommand(
   );
   const columns = terminalColumns();
   const isCompared = data !== null || urls !== null;
-  const stored =
-    isCompared && findings.every(({ code }) => code === 'RENAMED' || code === 'RULE_WIDENED')
-      ? ' It fits everything that is stored.'
-      : '';
+  const stored = isCompared && findings.length === 0 ? ' It fits everything that is stored.' : '';
   const found = [
     ...unusedTypes(typeDefs, own).map(
       ({ name }) =>
@@ -130,14 +128,7 @@ export async function compareWithData(schema: NodeSchema, { data, urls }: Pick<C
       : data !== null
         ? await refused(withDatabase(databaseIn(data), (graph) => compareSchema(schema, graph)))
         : [];
-  const errors = findings
-    .filter(({ code }) => code === 'RENAME_REFUSED')
-    .map(({ subject, message, advice }) => {
-      const location = schema.renames.find((rename) => rename.path === subject)?.location ?? 'schema';
-      return `${location}: ${subject}: ${message}\n  → ${advice}`;
-    });
-  const lost = findings.filter(refuses);
-  return { errors: [...errors, ...lost.map(describeFinding)], findings };
+  return { errors: findings.filter(refuses).map(describeFinding), findings };
 }
 
 /** The URL as the nodes of that folder read it. */

@@ -42,7 +42,12 @@ function readFunctions(source: ConfigSource, schema: string | null): string | nu
   const given = source.text('functions');
   if (given === null) {
     const beside = schema === null ? [] : functionFiles.map((name) => join(dirname(schema), name));
-    return beside.find((file) => existsSync(file)) ?? null;
+    const [file = null, other] = beside.filter((each) => existsSync(each));
+    if (other !== undefined)
+      source.problems.push(
+        `${file} and ${other} both exist, and only one can run: remove one, or name one with --functions`,
+      );
+    return file;
   }
   const file = resolve(workingFolderOf(source.env), given.text);
   if (!existsSync(file)) source.refuse(given, `a file with functions (.ts, .mts, .js or .mjs); looked for ${file}`);

@@ -23,21 +23,9 @@ export interface AllFormerNames {
   readonly properties: ReadonlyMap<string, FormerNames>;
   /** The values of an enum, by `Type.property` of each property that holds them. */
   readonly values: ReadonlyMap<string, FormerNames>;
-  /** All renamings, for messages. */
-  readonly renames: readonly Rename[];
-}
-
-export interface Rename {
-  /** `Photo` for a type, `Photo.title` for a property, `Photo.audience.CLOSE` for a value of one. */
-  readonly path: string;
-  readonly was: string;
-  /** File and line. */
-  readonly location: string;
 }
 
 export type Declared = Pick<Declarations, 'entities' | 'associations'>;
-
-type FormerName = Omit<Rename, 'path'> & { readonly name: string };
 
 interface Named {
   readonly name: string;
@@ -48,13 +36,7 @@ interface Named {
 
 /** `declared`: with the names in the schema, not the stored ones. */
 export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): AllFormerNames {
-  const renames: Rename[] = [];
-  const record = (found: readonly FormerName[], within: string): FormerNames => {
-    renames.push(...found.map(({ name, was, location }) => ({ path: `${within}${name}`, was, location })));
-    return new Map(found.map(({ name, was }) => [name, was]));
-  };
-  const read = (named: readonly Named[], within = ''): FormerNames =>
-    record(checkedNames(named, within, errors), within);
+  const read = (named: readonly Named[], within = ''): FormerNames => checkedNames(named, within, errors);
   const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const enums = new Map(
     [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, errors)]),
@@ -68,13 +50,12 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
     const fields = (object.fields ?? []).filter(({ name }) => own?.has(name.value) === true);
     properties.set(type, read(fields.map(namedNode), `${type}.`));
     for (const field of fields) {
-      const found = enums.get(namedType(field.type).name.value) ?? [];
-      const property = `${type}.${field.name.value}`;
-      if (found.length > 0) values.set(property, record(found, `${property}.`));
+      const found = enums.get(namedType(field.type).name.value);
+      if (found?.size) values.set(`${type}.${field.name.value}`, found);
     }
     for (const field of object.fields ?? []) if (!fields.includes(field)) refuseOthers(type, field, errors);
   }
-  return { entities, associations: read(associationNames(objects, declared)), properties, values, renames };
+  return { entities, associations: read(associationNames(objects, declared)), properties, values };
 }
 
 /** Reads `@abandon`, the opposite of `@was`, and `@open`: the effects on stored data that the schema accepts. */
@@ -98,13 +79,13 @@ export function acceptedIn(typeDefs: DocumentNode, errors: SchemaErrors): Pick<D
 }
 
 /** Rejects a former name that something else of the same kind has or had. */
-function checkedNames(named: readonly Named[], within: string, errors: SchemaErrors): readonly FormerName[] {
+function checkedNames(named: readonly Named[], within: string, errors: SchemaErrors): FormerNames {
   const present = new Set(named.map(({ name }) => name));
-  const found: FormerName[] = [];
+  const found = new Map<string, string>();
   for (const { name, directive, derived } of named) {
     if (directive === undefined) continue;
     const was = derived ?? directiveText(directive, 'name') ?? '';
-    const other = found.find((each) => each.was === was)?.name;
+    const other = found.keys().find((each) => found.get(each) === was);
     const path = `${within}${name}`;
     const wrong =
       was === name
@@ -116,7 +97,7 @@ function checkedNames(named: readonly Named[], within: string, errors: SchemaErr
             : derived !== undefined || /^(?!__)[A-Za-z_]\w*$/.test(was)
               ? null
               : `${path} cannot have been ${JSON.stringify(was)}, which is not a name`;
-    if (wrong === null) found.push({ name, was, location: locationOf(directive) });
+    if (wrong === null) found.set(name, was);
     else errors.add(directive, wrong);
   }
   return found;
@@ -184,7 +165,8 @@ function namedNode(node: Parameters<typeof directiveOf>[0] & { readonly name: { 
 
 /** Replaces the names in the schema by the names under which data is stored (`server/graph/schema-names.ts`). */
 export function withStoredNames(declared: Declared, names: AllFormerNames): Declared {
-  if (names.renames.length === 0) return declared;
+  const all = [names.entities, names.associations, ...names.properties.values(), ...names.values.values()];
+  if (all.every(({ size }) => size === 0)) return declared;
   const entities = [...declared.entities.values()].map((declaration) => storedEntity(declaration, names));
   const associations = [...declared.associations.values()].map((each) => storedAssociation(each, names));
   return {

@@ -10,7 +10,7 @@ import { sdlErrors, checkedTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { acceptedIn, formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
+import { acceptedIn, formerNamesIn, withStoredNames } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, readRules } from './read-rules.ts';
 import { withCombinations } from './read-combinations.ts';
@@ -24,8 +24,6 @@ export interface SchemaDeclarations {
   /** The schema as clients see it. */
   readonly typeDefs: DocumentNode;
   readonly declarations: Declarations;
-  /** Everything that was renamed with `@was`. */
-  readonly renames: readonly Rename[];
   /** The definitions that the app has written, as SDL in one format and without comments. */
   readonly ownDefinitions: readonly string[];
   /** The fields that functions of the app answer. */
@@ -113,7 +111,6 @@ export function declarationsOf(
   };
   return {
     declarations: { ...declarations, digest: digestOf(declarations) },
-    renames: names.renames,
     warnings: errors.warnings,
   };
 }

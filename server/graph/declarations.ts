@@ -178,6 +178,10 @@ export interface Declarations {
   readonly opened?: ReadonlySet<string>;
   /** The actions that functions of the app answer, such as `Mutation.publish`. */
   readonly calls?: readonly string[];
+  /** Those of them that have `@visitors`. */
+  readonly visitorCalls?: readonly string[];
+  /** Whether people can sign in with accounts. */
+  readonly hasAccounts?: boolean;
   /** What messages call several entities of a type, such as `people`. */
   readonly plurals?: ReadonlyMap<EntityType, string>;
   /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */

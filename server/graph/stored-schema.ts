@@ -76,12 +76,17 @@ export interface StoredSchema {
   readonly guards: readonly Guard[];
   /** Absent: no leader has written it yet, or the last one was of 0.7.0 or earlier. */
   readonly ruleInputs?: RecordedInputs;
-  /** The last declared `@default` of each property, by `defaultName`. */
+  /** For stored data of 0.7.0: the `@default` of each property, by names such as `entity Post.state`. It is not written again. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
   /** The kind of each property of a combination that has had no other since its type was declared, by `spaceOf`. */
   readonly kinds?: Readonly<Record<string, string>>;
   /** For clients of 0.4.0: the log index at which a later release first led. It tells their cursors from newer ones. */
   readonly upgradeIndex?: LogIndex;
+}
+
+/** What the comparison with a new schema needs of the record. Of `keys`, only the names of the entity types count. */
+export interface SchemaRecord extends Pick<StoredSchema, 'associations' | 'defaults' | 'guards' | 'ruleInputs'> {
+  readonly keys: ReadonlyMap<string, unknown>;
 }
 
 export const emptyStoredSchema: StoredSchema = {
@@ -119,7 +124,6 @@ export function schemaProperties({
   associations,
   keys,
   computed,
-  defaults,
   guards,
   kinds,
   ruleInputs,
@@ -130,7 +134,6 @@ export function schemaProperties({
     keys: Object.fromEntries(keys),
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(guards.length > 0 && { guards }),
-    ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
     ...(kinds !== undefined && { kinds }),
     ...(ruleInputs && { ruleInputs }),
     ...(upgradeIndex !== undefined && { upgradeIndex }),
@@ -279,33 +282,6 @@ export function withRestrictions(
 export interface PropertyOwner {
   readonly kind: 'entity' | 'association';
   readonly type: string;
-}
-
-export function defaultName({ kind, type }: PropertyOwner, property: string): string {
-  return `${kind} ${type}.${property}`;
-}
-
-/**
- * The record with the defaults of a schema, or the same object if it has them. No command waits for this. It lets `check` and the leader tell
- * that a default has changed.
- */
-export function recordDefaults(stored: StoredSchema, { entities, associations }: Declarations): StoredSchema {
-  const owners = [
-    ...[...entities.values()].map(({ type, properties }) => ({ kind: 'entity' as const, type, properties })),
-    ...[...associations.values()].map(({ type, properties }) => ({
-      kind: 'association' as const,
-      type,
-      properties: properties?.properties,
-    })),
-  ];
-  const defaults = new Map(stored.defaults);
-  for (const owner of owners)
-    for (const { name, defaultValue = null, computed } of owner.properties?.values() ?? [])
-      if (defaultValue === null || computed !== undefined) defaults.delete(defaultName(owner, name));
-      else defaults.set(defaultName(owner, name), defaultValue);
-  return jsonEqual(Object.fromEntries(defaults), Object.fromEntries(stored.defaults))
-    ? stored
-    : { ...stored, defaults };
 }
 
 /** The record with what the rules of a schema read, or the same object if it has that. */

@@ -26,7 +26,13 @@ export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | n
     );
     return { errors: unansweredFields(typeDefs, resolvers, functions), calls };
   };
-  return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
+  const read = readDeclarations({ ...schema, modules, functions, text, check });
+  const visitorCalls = read.functionFields.flatMap(({ action, isForVisitors }) => (isForVisitors ? action : []));
+  return {
+    ...read,
+    declarations: { ...read.declarations, visitorCalls, hasAccounts: schema.accounts === true },
+    modules,
+  };
 }
 
 /** The client and the page of a mailed link send these. An app's own mutation of the same name would replace ours. */

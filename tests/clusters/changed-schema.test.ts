@@ -25,7 +25,8 @@ function withPhotos(key: string | null, unique: readonly string[] = []): Declara
     { type: 'owns', inverse: 'ownedby', fromType: 'User', toType: 'Photo', single: false },
   ];
   const associations = new Map([...ownDeclarations.associations, ...owned.map((one) => [one.type, one] as const)]);
-  return { entities, associations, digest: `photos by ${[key, ...unique].join()}` };
+  const abandoned = new Set(['Photo.url as unique', 'Photo.code as unique', 'Photo(ownedby, url) as unique']);
+  return { entities, associations, abandoned, digest: `photos by ${[key, ...unique].join()}` };
 }
 
 async function createPhotos(node: InstafaceNode, names: readonly string[]): Promise<readonly EntityId[]> {

@@ -3,13 +3,19 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
-import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
+import { compareSchema } from '#server/checks/changes/compare-schema.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
+import { defaultDatabase } from '#server/config/service-url.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
+import { emptyStoredSchema, recordRuleInputs, recordTypes } from '#server/graph/stored-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { change, codeOf, newFolder } from './app-with-functions.ts';
 
 const person = (fields = ''): string =>
-  `type Person @entity(key: "name", plural: "people") @subject @access(write: ["self"]) { name: String! ${fields} }`;
+  `type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) { name: String! ${fields} }`;
 
 function storedApp() {
   const folder = newFolder();
@@ -44,27 +50,13 @@ async function batch(client: Pick<Graph, 'mutate'>, ...operations: readonly obje
   return (await change<{ batch: { ids: string[] } }>(client, text, { operations })).batch.ids;
 }
 
-test('check names a list of which earlier releases followed only a part', async () => {
-  const app = storedApp();
-  const schemaWith = (path: string) => `${person()}
-    type Team @entity { isActive: Boolean @index members: [Person!]! @association(type: "has", inverse: "isin") }
-    type Doc @entity @access(read: ["${path}"]) { teams: [Team!]! @association(type: "shownto", inverse: "sees") }`;
-  const schema = schemaWith('teams.members');
-  const graph = await app.restart(schema);
-  const [last, ...teams] = await batch(graph, ...Array.from({ length: 101 }, () => ({ createTeam: {} })));
-  const [id] = await batch(graph, { createDoc: { teams } });
-  expect(await app.check(schema)).toEqual([]);
-  await batch(await app.restart(schema), { updateDoc: { id, teams: { connect: [last] } } });
-  expect(await app.check(schema)).toEqual(['RULE_WIDENED Doc.teams']);
-  await app.restart(schema);
-  expect(await app.check(schemaWith('teams(isActive: true).members'))).toEqual([]);
-});
-
 test('numbers that have become Booleans are filtered, grouped and denied as they are read', async () => {
   const app = storedApp();
-  const schema = (type: string, rule = '') => `${person()} type Run @entity ${rule} { secret: ${type} @index }`;
+  const schema = (type: string, rule = '') =>
+    `${person()} type Run @entity @access(read: ["everybody"]) ${rule} { secret: ${type} @index }`;
   await batch(await app.restart(schema('Int')), ...[0, 1, 7, -1].map((secret) => ({ createRun: { secret } })));
-  const graph = await app.restart(schema('Boolean', '@deny(read: ["everybody"], where: { secret: { eq: true } })'));
+  const flags = schema('Boolean', '@deny(read: ["everybody"], where: { secret: { eq: true } })');
+  const graph = await app.restart(`${flags} extend schema @abandon(data: "Run.secret as Int")`);
   const query = `{ runs(where: { secret: { eq: true } }) { nodes { secret } }
     runsAggregate { groups(by: [secret]) { keys { secret } count } } }`;
   const [secret, open] = [{ secret: true }, { secret: false }];
@@ -88,23 +80,35 @@ test('removed properties stay protected over restarts, until they are declared a
   let graph = await app.restart(person(fields));
   const [id] = await batch(graph, { createPerson: { name: 'ada', mobile: '555', rank: 1, city: 'Graz' } });
   const query = '{ person(name: "ada") { properties } }';
-  const open = { name: 'ada', rank: 1, city: 'Graz' };
-  expect(await app.check(person())).toEqual(['VALUES_HIDDEN Person.phone']);
-  for (const schema of [person('mobile: String'), person()]) {
+  const open = { name: 'ada' };
+  expect(await app.check(person())).toEqual([
+    'VALUES_HIDDEN Person.mobile',
+    'VALUES_HIDDEN Person.rank',
+    'VALUES_HIDDEN Person.city',
+  ]);
+  for (const schema of [
+    `${person('mobile: String')} extend schema @abandon(data: "Person.phone") @abandon(data: "Person.city")`,
+    person(),
+  ]) {
     graph = await app.restart(schema);
     expect(await graph.as('eve').query(query)).toEqual({ person: { properties: open } });
     const raw = '{ undeclared(all: true) { entities(type: "Person") { nodes { properties } } } }';
     expect(await graph.as(null).query(raw)).toEqual({ undeclared: { entities: { nodes: [{ properties: open }] } } });
-    expect(await graph.query(query)).toEqual({ person: { properties: { ...open, phone: '555' } } });
+    expect(await graph.query(query)).toEqual({
+      person: { properties: { ...open, phone: '555', rank: 1, city: 'Graz' } },
+    });
   }
   const write = (properties: object) => codeOf(batch(graph.as('ada'), { updateEntity: { id, properties } }));
   expect(await write({ phone: '555' })).toBe('FORBIDDEN');
   expect(await write({ rank: 2 })).toBe('FORBIDDEN');
-  expect(await write({ badge: 'gold' })).toBe('done');
-  const next = person('phone: String rank: Int @access(write: []) badge: String @access(write: [])');
-  expect(await app.check(next)).toEqual(['RIGHTS_GAINED read Person.phone', 'VALUES_UNCHECKED Person.badge']);
+  const next = person('phone: String rank: Int @access(write: [])');
+  expect(await app.check(next)).toEqual([
+    'RIGHTS_GAINED read Person.phone',
+    'RIGHTS_WIDENED read Person.rank',
+    'VALUES_HIDDEN Person',
+  ]);
   const refusal = await app.restart(next).then(String, String);
-  graph = await app.restart(`${next} ${/extend schema @open\(.*\)/.exec(refusal)?.[0]}`);
+  graph = await app.restart(`${next} ${refusal.match(/extend schema @(open|abandon)\(.*\)/g)?.join(' ')}`);
   expect(await graph.as(null).query('{ person(name: "ada") { phone } }')).toEqual({ person: { phone: '555' } });
 });
 
@@ -134,7 +138,8 @@ test('removed associations and types stay hidden, also at an end that stays', as
 
 test('a denial through an inverse that was declared later includes the older associations', async () => {
   const app = storedApp();
-  const post = (rule = '') => `type Post @entity ${rule} { author: Person @association(type: "by", inverse: "wrote") }`;
+  const post = (rule = '') =>
+    `type Post @entity @access(read: ["everybody"]) ${rule} { author: Person @association(type: "by", inverse: "wrote") }`;
   let graph = await app.restart(person('blocked: [Person!]! @association(type: "blocks")') + post());
   const blocked = await batch(graph, ...Array.from({ length: 120 }, (_, n) => ({ createPerson: { name: `p${n}` } })));
   await batch(
@@ -165,13 +170,32 @@ test('a condition on a text is the same as the recorded one, also with two negat
   expect(await app.check(schema(where, '@access(create: ["signedIn"])'))).toEqual(['RIGHTS_WIDENED create Doc']);
 });
 
-test('@strict is refused where it lets write give a right that another grant has replaced', async () => {
-  const app = storedApp();
-  const schema = `${person()} type Doc @entity @access(read: ["everybody"], write: ["editor"], delete: ["owner"]) {
-    owner: Person editor: Person }`;
-  const people = ['ada', 'bob'].map((name) => ({ createPerson: { name } }));
-  await batch(await app.restart(schema), ...people, { createDoc: { owner: '#0', editor: '#1' } });
-  expect(await app.check(`${schema} extend schema @strict`)).toEqual(['RIGHTS_GAINED delete Doc']);
+test('after a schema of 0.9.0 that was not strict, what people could write or now gain is refused', async () => {
+  const data = join(newFolder(), 'data');
+  const schema = (rules: string, fields = '') =>
+    `${person(fields)} type Doc @entity @access(read: ["everybody"], ${rules}, delete: ["owner"]) { owner: Person @access(add: [], remove: []) editor: Person }`;
+  const [former, next] = [
+    schema('create: ["editor"], update: ["editor"]'),
+    schema('write: ["editor"]', 'badge: String @access(write: [])'),
+  ];
+  const graph = await startPatiently({ data, schema: former, social: false });
+  const bob = { createEntity: { type: 'Person', properties: { name: 'bob', badge: 'gold' } } };
+  await batch(graph, { createPerson: { name: 'ada' } }, bob, { createDoc: { owner: '#0', editor: '#1' } });
+  await graph.stop();
+  const { declarations } = readNodeSchema({ social: false }, former);
+  const rules = declarations.rules && { ...declarations.rules, isStrict: false };
+  const findings = await withDatabase(defaultDatabase(data), ({ values }) => {
+    const record = recordRuleInputs(
+      recordTypes(emptyStoredSchema, declarations),
+      { ...declarations, ...(rules && { rules }) },
+      true,
+    );
+    return compareSchema(readNodeSchema({ social: false }, next), { record, values });
+  });
+  expect(findings.filter(refuses)).toMatchObject([
+    { subject: 'delete Doc', message: expect.stringMatching(/^Person "bob" can now delete .* write adds/) },
+    { code: 'VALUES_UNCHECKED', subject: 'Person.badge' },
+  ]);
 });
 
 test('a grant may be added beside one that inherits a denial', async () => {

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { newFolder } from './app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
@@ -87,7 +87,7 @@ async function storedApp() {
       return {
         advice,
         found: findings.map(({ code, subject }) => `${code} ${subject}`),
-        said: findings.map(({ message }) => message.replaceAll(/\b(Person|Post|Report) \w{8,}/g, '$1 ID')).join('\n'),
+        said: findings.map(({ message }) => message.replaceAll(/\b(Post|Report) \w{8,}/g, '$1 ID')).join('\n'),
         accepted: [text, ...(errors.join('\n').match(/extend schema @open\(.*\)/g) ?? [])].join('\n'),
       };
     },
@@ -112,13 +112,13 @@ test.for<readonly [string, Edits, string, string]>([
     'the rule of a property is gone',
     withoutPhoneRule,
     'read Person.phone',
-    'read the phone of 1 of 5 people, such as Person ID, because its rule is gone',
+    'read the phone of 1 of 5 people, such as Person "ada", because its rule is gone',
   ],
   [
     'the rule of a role is gone',
     { '@index @access(write: [])': '@index' },
     'write Person.role',
-    '5 people, such as Person ID, can now write the role of 5 of 5',
+    '5 people, such as Person "dan", can now write the role of 5 of 5',
   ],
   [
     'the rule of a list is gone',
@@ -143,13 +143,13 @@ test.for<readonly [string, Edits, string, string]>([
     'a denial is replaced',
     { '"author.blocked"': '"author.friends"' },
     'read Post',
-    'Person ID can now read 1 of 2 posts',
+    'Person "eve" can now read 1 of 2 posts',
   ],
   [
     'the caller is another',
     { 'eq: ADMIN': 'eq: USER' },
     'read Report',
-    '4 people, such as Person ID, can now read 1 of 1 reports',
+    '4 people, such as Person "dan", can now read 1 of 1 reports',
   ],
   [
     'a cascade deletes a person',
@@ -170,7 +170,7 @@ test.for<readonly [string, Edits, string, string]>([
     'a grant is added',
     { 'read: ["author"]': 'read: ["author", "author.friends"]' },
     'read Post',
-    'Person ID can now read 1 of 2 posts',
+    'Person "bob" can now read 1 of 2 posts',
   ],
   ['a grant is widened', { 'eq: ADMIN': 'in: [ADMIN, USER]' }, 'read Report', '4 people'],
   ['a denial is removed', { '@deny(read: ["author.blocked"])': '' }, 'read Post', 'no longer denied to author.blocked'],
@@ -288,6 +288,6 @@ test.for([
   [false, { ', caller: { role: { eq: ADMIN } }': '' }],
 ] as const)('a @was is advised only if it opens nothing: %s', async ([isAdvised, edits]) => {
   const { advice } = await (await storedApp()).deploy(edited({ 'type Report': 'type Notice', ...edits }));
-  expect(advice).toContain('purge Report');
+  expect(advice).toContain('@abandon(data: "Report")');
   expect(advice.includes('@was(name: "Report")')).toBe(isAdvised);
 });

@@ -16,6 +16,9 @@ import { waitFor } from '#tests/support/wait.ts';
 
 const boundMs = 180_000;
 
+const abandoning = (...names: string[]): string =>
+  names.map((name) => ` extend schema @abandon(data: "${name}")`).join('');
+
 /** One graph, which is started with several schemas in turn. */
 class StoredGraph {
   readonly folder = testFolder();
@@ -154,9 +157,9 @@ test('`check` finds the same in a running cluster as in a stopped one', { timeou
   expect(await graph.exported()).toContainEqual(expect.stringMatching(/^\w+ members \w+$/));
   const forgotten: readonly (readonly [schema: string, ...found: readonly string[]])[] = [
     [clubs(chair, members)],
-    [clubs(chair, '"members", properties: "Duty"'), 'TYPES_HIDDEN has'],
+    [clubs(chair, '"members", properties: "Duty"'), 'WAS_MISSING Club.people'],
     [clubs('CHAIR', members), 'ENTITIES_UNREADABLE Duty.part'],
-    [clubs(chair, members).replace('type Person', 'type Human').replace('Person!', 'Human!'), 'TYPES_HIDDEN Person'],
+    [clubs(chair, members).replace('type Person', 'type Human').replace('Person!', 'Human!'), 'WAS_MISSING Person'],
   ];
   const running = [];
   for (const [schema] of forgotten) running.push(await graph.check(schema));
@@ -179,11 +182,12 @@ test(
       `mutation { create${type}(input: { name: "${type}" }) { commit { index } } }`;
     await graph.start('type Tool @entity { name: String! }');
     await graph.ask(create('Tool'));
-    await graph.start('type Device @entity { name: String! }');
+    await graph.start(`type Device @entity { name: String! }${abandoning('Tool')}`);
     await graph.ask(create('Device'));
     const renamed = 'type Device @entity @was(name: "Tool") { name: String! }';
     expect(await graph.check(renamed)).toMatchObject({ usable: false });
-    const { url } = await graph.start(renamed);
+    await expect(graph.start(renamed)).rejects.toThrow('RENAME_REFUSED Device');
+    const { url } = await graph.start(renamed + abandoning('Device'));
     const degraded = async (): Promise<string> => JSON.stringify(await (await fetch(`${url}/health/ready`)).json());
     await expect.poll(degraded).toContain('Device has data from before @was was added');
     const file = join(graph.folder, 'all.jsonl');
@@ -206,13 +210,11 @@ test(
     const { createTool } = await graph.ask<{ createTool: { tool: { id: string } } }>(
       'mutation { createTool(input: { brand: "Bosch" }) { tool { id } } createTool2: createTool(input: { brand: "Wera" }) { tool { id } } }',
     );
-    await graph.start(tool('maker: String'));
-    const { findings } = await graph.check(tool('maker: String! @default(value: "?")'));
-    expect(findings).toMatchObject([{ code: 'WAS_MISSING', subject: 'Tool.maker' }]);
+    await graph.start(tool('maker: String') + abandoning('Tool.brand'));
     await graph.ask(`mutation { createTool(input: { maker: "Makita" }) { tool { id } }
     updateTool(input: { id: "${createTool.tool.id}", maker: "Metabo" }) { tool { id } } }`);
     const renamed = tool('maker: String @was(name: "brand")');
-    expect(await graph.check(renamed)).toMatchObject({ usable: true, findings: [{ code: 'RENAMED' }] });
+    expect(await graph.check(renamed)).toEqual({ usable: true, findings: [] });
     await graph.start(renamed);
     const makers = async (args: string): Promise<readonly (string | null)[]> => {
       const { tools } = await graph.ask<{ tools: { nodes: readonly { maker: string | null; properties: object }[] } }>(
@@ -268,11 +270,16 @@ test('check names what has no value and will read another one, running or stoppe
   await graph.start(diary('', ''));
   await graph.ask(writeDiaries);
   const messages = async (schema: string): Promise<readonly string[]> =>
-    (await graph.check(schema)).findings.map(({ code, subject, message }) => `${code} ${subject}: ${message}`);
+    (await graph.check(schema)).findings.map(
+      ({ code, subject, message }) => `${code} ${subject}: ${message.split('. That')[0]}`,
+    );
   const reading = (subject: string, what: string): string =>
-    `DEFAULT_CHANGED ${subject}: 1 stored have no value of their own, and will read as ${what}`;
+    `DEFAULT_CHANGED ${subject}: where no value is stored, it would read ${what}`;
   const first = diary('@default(value: false)', '@default(value: "guest")');
-  expect(await messages(first)).toEqual([reading('Diary.isPublic', 'false'), reading('Reader.role', '"guest"')]);
+  expect(await messages(first)).toEqual([
+    reading('Diary.isPublic', 'false instead of null'),
+    reading('Reader.role', '"guest" instead of null'),
+  ]);
   await graph.start(first);
   await graph.ask('mutation { createDiary(input: { title: "July" }) { __typename } }');
   for (const isRunning of [true, false]) {
@@ -355,12 +362,12 @@ test(
     const withOwner = seats('@unique(fields: ["hall", "owner"])', 'row: Int owner: Hall @association(type: "of")');
     expect((await graph.check(withOwner)).findings).toEqual([]);
     const unique = seats('@unique(fields: ["hall", "row"])', 'row: Int @default(value: 1)');
-    const duplicate = { code: 'KEY_CONFLICTS', message: '1 have the same hall and row as an older Seat' };
+    const duplicate = { code: 'KEY_CONFLICTS', message: expect.stringMatching(/same hall and row.* 1 stored/) };
     expect((await graph.check(unique)).findings).toContainEqual(expect.objectContaining(duplicate));
     await graph.stop();
     expect((await graph.check(unique)).findings).toContainEqual(expect.objectContaining(duplicate));
 
-    running = await graph.start(unique);
+    running = await graph.start(unique + abandoning('Seat(hall, row) as unique'));
     await expect(seat('row: 2')).rejects.toMatchObject({
       code: 'CONFLICT',
       message: 'another Seat already has the same hall and row',
@@ -378,7 +385,7 @@ test(
     const { seat: found } = await graph.ask<{ seat: { id: string } }>(`{ seat(hall: "${hall}", line: 2) { id } }`);
     const upsert = `mutation { upsertSeat(input: { hall: "${hall}", line: 2 }) { seat { id } } }`;
     expect(await running.mutate(upsert)).toEqual({ upsertSeat: { seat: found } });
-    running = await graph.start(seats('', 'row: Int'));
+    running = await graph.start(seats('', 'row: Int') + abandoning('Seat.row with the default 1'));
     await seat('row: 2');
   },
 );
@@ -443,12 +450,10 @@ test.for([
   await graph.start(before);
   await addNote(graph);
   const running = await graph.check(after(''));
-  expect(running).toMatchObject({ usable: true, findings: [{ code: 'TYPES_HIDDEN' }] });
+  expect([running.usable, running.findings[0]?.code]).toEqual([false, 'WAS_MISSING']);
   expect(running.findings[0]?.advice.match(/give it @\w+\(.*?\)/g)).toEqual([`give it ${advised}`]);
   await graph.stop();
   expect(await graph.check(after(''))).toEqual(running);
-  await graph.start(after(''));
-  expect(await textsIn(graph, 'notes')).toEqual([]);
   expect(await graph.check(after(advised))).toEqual({ usable: true, findings: [] });
   await graph.start(after(advised));
   expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
@@ -461,12 +466,13 @@ test('for a list within one type, `check` proposes one direction', { timeout: bo
   await graph.ask(
     `mutation { batch(input: { operations: [{ createPerson: {} }, { createPerson: { follows: ["#0"] } }] }) { ids } }`,
   );
-  const adviceOn = async (schema: string) => (await graph.check(schema)).findings[0]?.advice.split('; otherwise')[0];
+  const adviceOn = async (schema: string) =>
+    (await graph.check(schema)).findings[0]?.advice.split('; if it is intended')[0];
   expect(await adviceOn(people('likes: [Person!]!', ''))).toBe(
-    'if Person.likes should show them, give it @was(name: "follows")',
+    'if Person.likes should keep the data, give it @was(name: "follows")',
   );
   expect(await adviceOn(people('follows: [Person!]! @association(of: "fans")', 'fans: [Person!]!'))).toBe(
-    'if Person.fans should show them, give it @was(name: "Person.follows.inverse")',
+    'if Person.fans should keep the data, give it @was(name: "Person.follows.inverse")',
   );
 });
 
@@ -480,7 +486,7 @@ test('`check` counts the associations that lead to a former type', { timeout: bo
   expect(await graph.check(changed)).toMatchObject({ usable: false, findings: [refusal] });
   const accepted = `${changed} extend schema @abandon(data: "Note.author to Person")`;
   const running = await graph.check(accepted);
-  const message = expect.stringContaining('1 stored lead to a Person, and not to a Note');
+  const message = expect.stringMatching(/no longer leads to the type Person.* 1 stored/);
   expect(running.findings).toMatchObject([{ code: 'VALUES_REFUSED', subject: 'Note.author', message }]);
   const widened = `union Author = Person | Note ${notes({ author: 'author: Author', back: '' })}`;
   expect((await graph.check(widened)).findings).toEqual([]);
@@ -502,7 +508,7 @@ test('the other end comes and goes, and types are renamed, without a loss', { ti
   const renamed = (back: string): string =>
     notes({ head: 'Memo', author: 'writer: Person @was(name: "author")', back }).replace('@', '@was(name: "Note") @');
   for (const schema of [renamed(''), renamed('memos: [Memo!]! @association(of: "writer")')]) {
-    expect((await graph.check(schema)).findings.map(({ code }) => code)).toEqual(['RENAMED']);
+    expect((await graph.check(schema)).findings).toEqual([]);
     await graph.start(schema);
   }
   expect(await textsIn(graph, 'memos')).toEqual(['Milk']);
@@ -518,7 +524,7 @@ test('`purge` tells a derived name from a property', { timeout: boundMs }, async
   expect(await purge('Note.author', first)).toBe('Note.author: 1 deleted, none is left');
   await expect(purge('Note.author.inverse', first)).rejects.toThrow('the schema declares Note.author.inverse');
   const moved = notes({ author: 'author: Person @association(of: "notes")', back: 'notes: [Note!]!' });
-  const second = await graph.start(moved);
+  const second = await graph.start(moved + abandoning('Note.author'));
   await addNote(graph);
   expect(await textsIn(graph, 'notes')).toEqual(['Milk']);
   const { usable, findings } = await graph.check(moved);

@@ -7,7 +7,6 @@ import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { appWith, change, codeOf, setFunctionTimeLimit, newFolder } from '#tests/functions/app-with-functions.ts';
 
@@ -90,8 +89,10 @@ test('a property becomes long, and then short under another name', async () => {
   });
   expect(await codeOf(update(third, { id, text: longest }, 'id'))).toBe('BAD_INPUT');
   await third.stop();
-  const { items } = await withDatabase(`sqlite:${join(data, 'graph.db')}`, (graph) => graph.entities('Post', null));
-  expect(items.map(({ properties }) => properties['body'])).toEqual([longest, before]);
+  const again = await startWith(schema);
+  expect([await read(again, id), await read(again, old)]).toEqual(
+    [longest, before].map((body) => ({ post: { body } })),
+  );
 });
 
 test('functions take, write and read long texts, each as it was when they got the entity', async () => {
@@ -123,7 +124,7 @@ test('an export reads more texts than one answer may hold', async () => {
   expect(await codeOf(graph.query('{ posts(first: 100) { nodes { title } } }'))).toBe('done');
   expect(await codeOf(graph.query('{ posts(first: 100) { nodes { body } } }'))).toBe('LIMIT_EXCEEDED');
   const reader = new ExportReader([graph.url]);
-  await reader.begin({ asStored: true });
+  await reader.begin();
   const posts = [];
   for await (const page of allEntities(reader, 'Post')) posts.push(...page);
   expect(posts.filter(({ properties }) => properties['body'] === longest).length).toBe(100);

@@ -196,7 +196,7 @@ test('an operator imports an export of 0.8.0 with both people who share an addre
     { text: 'of the member', author: { email: 'Max@example.org' } },
   ]);
   const { text } = await checkCommand({ flags: { schema, social: '0', accounts: '1' }, json: false, data: null, urls });
-  expect(text).toMatch(/EMAIL_SHARED.*Max@example.org \(\w+\) and max@example.org/s);
+  expect(text).toMatch(/EMAIL_SHARED.*such as max@example.org/);
   expect(await codeOf(create(graph, 'MAX@example.org'))).toBe('CONFLICT');
 });
 

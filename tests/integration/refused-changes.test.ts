@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { exportGraph } from '#server/import-export/transfer/export-graph.ts';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
-import { describeFinding, type SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
+import { describeFinding, type SchemaFinding } from '#server/checks/changes/schema-finding.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { change, codeOf, newFolder } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
@@ -82,13 +83,18 @@ async function storedApp() {
     return { ...(JSON.parse(text) as { errors: string[]; findings: SchemaFinding[] }), usable };
   };
   return {
+    /** Returns the refusals of `check` at the node. */
+    async check(text: string): Promise<string> {
+      writeFileSync(file, text);
+      return (await check({ data: null, urls: [graph.url ?? ''] })).errors.join('\n');
+    },
     /** Returns the findings. If they refuse the schema, the former one runs again. */
     async deploy(text: string) {
       writeFileSync(file, text);
       const atNode = await check({ data: null, urls: [graph.url ?? ''] });
       await graph.stop();
       const { errors, findings, usable } = await check({ data, urls: null });
-      const lost = findings.filter(({ code }) => code === 'MEANING_LOST');
+      const lost = findings.filter(refuses);
       expect([errors, atNode.errors, usable]).toEqual([lost.map(describeFinding), errors, lost.length === 0]);
       if (usable) running = text;
       else {
@@ -161,7 +167,7 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
   ],
   'a renamed type': [
     { Ban: 'Veto' },
-    ['Ban.club', 'Ban.person'],
+    ['Ban'],
     'if Veto should keep the data, give it @was(name: "Ban")',
     { 'type Veto': 'type Veto @was(name: "Ban")' },
   ],
@@ -203,13 +209,13 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
   ],
   'a renamed association with RESTRICT': [
     { paidby: 'owedby', '"pays"': '"owes"' },
-    ['paidby'],
+    ['Bill.payer', 'paidby'],
     '@association(type: "paidby", inverse: "pays")',
   ],
   'its renamed inverse': [{ '"pays"': '"owes"' }, ['pays'], 'the deletion of a Person (RESTRICT at Bill.payer)'],
   'a renamed subject': [
     { handle: 'login' },
-    ['Person.handle as the subject'],
+    ['Person.handle', 'Person.handle as the subject', 'Person.login'],
     'give it @was(name: "handle")',
     { 'login: String!': 'login: String! @was(name: "handle")' },
   ],
@@ -224,7 +230,7 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
       'type Note': 'interface Owned { author: Person! } type Note implements Owned',
       'type Task': 'type Task implements Owned',
     },
-    ['Note.author', 'Task.author'],
+    ['Note.author', 'Note.author', 'Task.author'],
     `repeat the field in Task with ${statedAuthor('Task')}`,
     {
       'shownIn: Club': `shownIn: Club author: Person! ${statedAuthor('Note')}`,
@@ -261,9 +267,9 @@ const leftOutAfter: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-test.for(Object.entries(refused))('the export is imported after @abandon: %s', async ([name, [edits, lost]]) => {
+test.for(Object.entries(refused))('the export is imported after @abandon: %s', async ([name, [edits]]) => {
   const app = await storedApp();
-  const abandoned = lost.map((data) => `extend schema @abandon(data: "${data}")`);
+  const abandoned = (await app.check(edited(edits))).match(/extend schema @abandon\(.*\)/g) ?? [];
   expect((await app.deploy([edited(edits), ...abandoned].join('\n'))).lost).toEqual([]);
   expect(await app.exportAndImport()).toEqual(leftOutAfter[name] ?? []);
 });
@@ -282,7 +288,6 @@ test('only an operator writes values as they were stored', async () => {
 const withoutBlocks = { '"author.blocked", ': '', 'blocked: [Person!]!': '' };
 
 test.for<readonly [string, Edits]>([
-  ['what no rule reads is renamed', { fans: 'admirers', 'bio:': 'about:' }],
   ['a list and a value without data are renamed', { muted: 'silenced', TOP: 'PEAK', GUEST: 'VISITOR' }],
   ['a field with of and an enum are renamed', { bans: 'vetoes', Level: 'Grade' }],
   ['a list is removed with its rule', withoutBlocks],
@@ -328,6 +333,7 @@ test('CASCADE is refused while a former list has several entries, also in two st
   const [app, lost] = [await storedApp(), 'Note.folders as a list'];
   const cascading = edited({ '[Club!]!': 'Club @association(onDelete: CASCADE)' });
   expect(await app.deploy(cascading)).toMatchObject({ lost: [lost], said: expect.not.stringContaining('@abandon') });
-  expect((await app.deploy(edited({ '[Club!]!': 'Club' }))).findings).toMatchObject([{ code: 'ENTRIES_HIDDEN' }]);
+  const single = `${edited({ '[Club!]!': 'Club' })} extend schema @abandon(data: "${lost}")`;
+  expect((await app.deploy(single)).findings).toMatchObject([{ code: 'ENTRIES_HIDDEN', severity: 'note' }]);
   expect((await app.deploy(`${cascading} extend schema @abandon(data: "${lost}")`)).lost).toEqual([lost]);
 });

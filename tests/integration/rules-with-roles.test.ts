@@ -27,7 +27,9 @@ test('both of two memberships count that are older than their @unique', async ()
   await first.write(join(ada, 'MEMBER'), join(ada, 'ADMIN'), join(bob, 'MEMBER'), join(bob, 'BANNED'));
   await first.graph.stop();
   const lines: string[] = [];
-  const { graph, tryAs } = await startWithRules(typesWith(unique), { data, log: (line) => lines.push(line) });
+  const refusal = await startWithRules(typesWith(unique), { data }).then(String, String);
+  const accepted = `${typesWith(unique)} ${/extend schema @abandon.*"\)/.exec(refusal)?.[0]}`;
+  const { graph, tryAs } = await startWithRules(accepted, { data, log: (line) => lines.push(line) });
   await expect.poll(() => lines.join(), { timeout: 30_000 }).toContain('KEY_CONFLICTS');
   expect(await tryAs('ada', { updateGroup: { id: group, name: 'Choir' } })).toBe('done');
   expect(await graph.as('bob').query('{ groups { nodes { id } } }')).toEqual({ groups: { nodes: [] } });

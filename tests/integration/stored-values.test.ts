@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
 import { connect } from '#server/client/client.ts';
 import { storedData } from '#server/cluster/read-view/stored-data.ts';
 import { valuesAt } from '#server/command-line/cluster-values.ts';
@@ -85,7 +85,7 @@ test('a node, a running cluster and a database give the same values', { timeout 
   const graph = await start(data, { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' });
   const ofNode = await waitFor('the comparison', () => {
     const result = vi.mocked(storedData).mock.results.at(-1);
-    return result?.type === 'return' ? result.value.values : null;
+    return result?.type === 'return' ? result.value : null;
   });
   const found = await readAll(ofNode);
   expect(await readAll(valuesAt(connect(graph.url)))).toEqual(found);

@@ -74,10 +74,12 @@ test('removed properties are hidden, listed by check, and purged from all tables
   expect(JSON.stringify(visible)).not.toMatch(/secret|photo/);
   const hidden = async () => {
     const { text } = await checkCommand({ ...target, flags: { schema, social: '0' }, data: null });
-    const { findings }: { findings: { code: string; subject: string }[] } = JSON.parse(text);
-    return findings.flatMap(({ code, subject }) => (code === 'VALUES_HIDDEN' ? subject : [])).toSorted();
+    const { findings }: { findings: { code: string; subject: string; message: string }[] } = JSON.parse(text);
+    return findings.flatMap(({ code, subject, message }) =>
+      code === 'VALUES_HIDDEN' ? `${subject}: ${/declare (.*), so/.exec(message)?.[1]}` : [],
+    );
   };
-  expect(await hidden()).toEqual(['Person.email', 'Person.essay', 'Person.photo', 'knownby.note']);
+  expect(await hidden()).toEqual(['Person: email, essay, photo', 'knownby: note']);
 
   const purge = (name: string) => purgeCommand(name, { ...target, json: false, yes: true });
   for (const name of [

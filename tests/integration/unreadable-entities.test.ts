@@ -3,13 +3,14 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
-import { compareSchema } from '#server/checks/comparison/compare-schema.ts';
-import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
+import { compareSchema } from '#server/checks/changes/compare-schema.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
 import { Fills } from '#server/cluster/read-view/fills.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
-import { mayBeUnreadable } from '#server/graph/schema-change/unreadable-entities.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
+import { needsStoredData } from '#server/graph/schema-change/judge-change.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { change, newFolder } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
@@ -160,9 +161,10 @@ test.for<readonly [string, Edits, string, string, string]>([
   const acceptance = `extend schema @abandon(data: "${data}")`;
   const { findings, usable } = await app.deploy(next);
   expect(usable).toBe(false);
-  expect(findings).toEqual([
+  expect(findings.filter(refuses)).toEqual([
     {
       code: 'ENTITIES_UNREADABLE',
+      severity: 'refusal',
       subject,
       message: expect.stringContaining(`1 stored entity: ${app.ada}`),
       advice: expect.stringContaining(acceptance),
@@ -216,8 +218,8 @@ test('a field becomes required in the advised order: optional, migrate, required
   const { findings } = await app.deploy(withFields('!'));
   const advice: unknown = expect.stringMatching(/optional first, then migrate .* then make it required/);
   expect(findings).toMatchObject([
-    { subject: 'Club.city', advice },
     { subject: 'Club.chair', advice },
+    { subject: 'Club.city', advice },
   ]);
   expect((await app.deploy(withFields(''))).usable).toBe(true);
   expect((await app.deploy(withFields('!'))).usable).toBe(false);
@@ -238,11 +240,14 @@ test('a required property cannot lose the default that older entities read', asy
   expect(findings).toMatchObject([{ code: 'ENTITIES_UNREADABLE', subject: 'Person.name' }]);
 });
 
-test('check refuses a new optional property whose name has values of another type', async () => {
+test('a new optional property is refused if its name has values of another type', async () => {
   const app = await storedApp();
   await app.restart(edited({ 'code: String': '' }));
-  const { findings, usable } = await app.check(edited({ 'code: String': 'code: Int' }));
+  const { findings, usable } = await app.deploy(edited({ 'code: String': 'code: Int' }));
   expect([usable, findings]).toMatchObject([false, [{ code: 'ENTITIES_UNREADABLE', subject: 'Person.code' }]]);
+  const update = '($id: ID!) { updateEntity(input: { id: $id, properties: { height: "tall" } }) { __typename } }';
+  await change(app.graph(), update, { id: app.ada });
+  expect((await app.deploy(edited({ 'code: String': 'height: Int' }))).usable).toBe(false);
 });
 
 test('a node reads entities only after a suspect change', async () => {
@@ -252,7 +257,7 @@ test('a node reads entities only after a suspect change', async () => {
   const listed = () =>
     asked.mock.calls.flatMap(([queries]) => queries.filter(({ kind }) => kind === 'entities-of-type'));
   const harmless = edited({
-    'code: String': 'code: String @constraint(maxLength: 5) size: Int rank: Int! @default(value: 1)',
+    'code: String': 'code: String @constraint(maxLength: 5) @index',
     'since: Int': 'since: Float',
     SAD: 'SAD GLAD',
     'type Club': 'type Pet @entity { name: String! } type Club',
@@ -263,19 +268,18 @@ test('a node reads entities only after a suspect change', async () => {
   expect(listed()).toMatchObject([{ type: 'Person' }]);
 });
 
-test('without the former declarations, as in stored data of 0.8.0, only check refuses', async () => {
+test('without the former declarations, as in stored data of 0.8.0, nothing is refused for a field', async () => {
   const app = await storedApp();
   await app.graph().stop();
-  const text = edited({ 'name: String': 'name: String!', 'code: String': 'code: Int', ...toPeople });
-  const schema = readNodeSchema({ social: false }, text);
+  const schema = readNodeSchema(
+    { social: false },
+    edited({ 'name: String': 'name: String!', 'code: String': 'code: Int' }),
+  );
   await withDatabase(defaultDatabase(app.data), async (graph) => {
-    const refusedWith = async (running: readonly string[]) => {
-      const record = { ...graph.record, ruleInputs: { running, subject: null, inputs: [] } };
-      expect(mayBeUnreadable(schema.declarations, record)).toBe(false);
-      const findings = await compareSchema(schema, { ...graph, record });
-      return findings.flatMap(({ code, subject }) => (code === 'ENTITIES_UNREADABLE' ? subject : []));
-    };
-    expect(await refusedWith([])).toEqual(['Person.name', 'Person.code', 'Person.topics', 'Person.visits']);
-    expect(await refusedWith([schema.declarations.digest])).toEqual([]);
+    const record = { ...graph.record, ruleInputs: { running: [], subject: null, inputs: [] } };
+    expect(needsStoredData(schema.declarations, record)).toBe(false);
+    expect(await compareSchema(schema, { ...graph, record })).toMatchObject(
+      ['RIGHTS_UNKNOWN', 'VALUES_MISSING', 'VALUES_REFUSED'].map((code) => ({ code, severity: 'note' })),
+    );
   });
 });

@@ -7,14 +7,12 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, schemaEntityType, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
-import { jsonEqual } from '#server/graph/json.ts';
 import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/key-change.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import {
   backfillsOf,
   type Backfill,
   conflictsMax,
-  recordDefaults,
   recordRuleInputs,
   recordTypes,
   schemaEntityId,
@@ -95,12 +93,9 @@ export class SchemaChanges implements OwnEntries {
     const { declarations, isDeclaredByAll, schema } = this.#options;
     const { stored } = schema;
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
-    const declared = recordDefaults(recordTypes(stored, declarations), declarations);
-    const recorded = recordRuleInputs(declared, declarations, isDeclaredByAll() === true);
-    if (recorded !== stored || stored.upgradeIndex === undefined) {
-      this.#logChangedDefaults(stored, recorded);
+    const recorded = recordRuleInputs(recordTypes(stored, declarations), declarations, isDeclaredByAll() === true);
+    if (recorded !== stored || stored.upgradeIndex === undefined)
       return this.#encode(entry, { upgradeIndex: entry.index, ...recorded }, []);
-    }
     const begun = withBegunChanges(stored, declarations, (entry.index * idsPerEntryMax) as EntityId);
     if (begun !== stored && isDeclaredByAll() === true) return this.#encode(entry, begun, []);
     const keys = [...stored.keys];
@@ -117,17 +112,6 @@ export class SchemaChanges implements OwnEntries {
     else this.#done = stored;
     if (begun !== stored) this.#logWaiting(stored);
     return null;
-  }
-
-  #logChangedDefaults(before: StoredSchema, after: StoredSchema): void {
-    for (const [property, was] of before.defaults) {
-      const now = after.defaults.get(property) ?? null;
-      if (!jsonEqual(was, now))
-        this.#options.log.warn(
-          { code: 'DEFAULT_CHANGED', property, was, now },
-          'a @default has changed, also for entities that were written before the property had one',
-        );
-    }
   }
 
   #logWaiting(stored: StoredSchema): void {

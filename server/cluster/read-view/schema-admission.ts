@@ -1,6 +1,7 @@
 import { delay } from '#consensus/collections/timer-clock.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { isRefused, judgeChange, needsStoredData, SchemaRefused } from '#server/graph/schema-change/compare-rights.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
+import { judgeChange, needsStoredData, SchemaRefused } from '#server/graph/schema-change/judge-change.ts';
 import type { StoredSchema } from '#server/graph/stored-schema.ts';
 import { retryMs } from '../leader/background-work.ts';
 import type { NodeCore } from '../node-core.ts';
@@ -15,7 +16,7 @@ export interface SchemaAdmissionOptions extends StoredDataOptions, Pick<NodeCore
 const awaitedTriesMax = 3;
 
 /**
- * Decides once after a start whether the node may use its schema (`compare-rights.ts`), and ends the node if not. A node that
+ * Decides once after a start whether the node may use its schema (`judge-change.ts`), and ends the node if not. A node that
  * replays its log passes the records of earlier schemas, so only the record at a read index decides.
  */
 export class SchemaAdmission {
@@ -85,10 +86,10 @@ export class SchemaAdmission {
     const record = this.#record;
     if (record === null) throw new Error('the record of the schema is not known');
     const { signal } = this.#stop;
-    const pace = { nowMs: () => clock.monotonicMs(), pause: () => delay(clock, 0, signal) };
-    const verdict = await judgeChange(declarations, record, storedData(this.#options, index, signal), pace);
-    if (isRefused(verdict)) return new SchemaRefused(verdict, record);
-    for (const { code, subject, message } of verdict.rights) log.warn({ code, right: subject }, message);
+    const budget = { nowMs: () => clock.monotonicMs(), pause: () => delay(clock, 0, signal), withNotes: false };
+    const findings = await judgeChange(declarations, record, storedData(this.#options, index, signal), budget);
+    if (findings.some(refuses)) return new SchemaRefused(findings.filter(refuses), record);
+    for (const { code, subject, message } of findings) log.warn({ code, right: subject }, message);
     return null;
   }
 }

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
 import { callsBetween } from '#server/node/thread-calls.ts';
 
 /** What is worth saying about an app that nodes can use. */
@@ -9,9 +9,15 @@ interface UsableApp {
   readonly findings: readonly SchemaFinding[];
 }
 
+interface RefusedApp {
+  readonly errors: readonly string[];
+  /** The app would start without the stored data. */
+  readonly isAboutData?: boolean;
+}
+
 export interface CheckCalls {
   /** `urls`: the nodes whose data is compared. Null: they already run this app, so only its schema is read. */
-  readonly check: (urls: readonly string[] | null) => Promise<UsableApp | { readonly errors: readonly string[] }>;
+  readonly check: (urls: readonly string[] | null) => Promise<UsableApp | RefusedApp>;
   /** Writes the files that follow from the last checked schema. Returns whether `schema.graphql` has changed. */
   readonly generate: () => Promise<boolean>;
 }

@@ -35,7 +35,9 @@ const check: CheckCalls['check'] = (urls) =>
       urls && checkFunctions(own, schema),
     ]);
     last.isUsable = errors.length === 0;
-    return last.isUsable ? { warnings: [...schema.warnings, ...staleDocumentsOf(own, schema)], findings } : { errors };
+    return last.isUsable
+      ? { warnings: [...schema.warnings, ...staleDocumentsOf(own, schema)], findings }
+      : { errors, isAboutData: true };
   });
 
 const generate: CheckCalls['generate'] = async () => {

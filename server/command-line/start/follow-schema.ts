@@ -6,7 +6,7 @@ import type { OwnSchema } from '#server/config/config.ts';
 import type { SwitchName } from '#server/config/module-settings.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
-import { describeFinding } from '#server/checks/comparison/schema-finding.ts';
+import { describeFinding } from '#server/checks/changes/schema-finding.ts';
 import { readCode } from '#server/node/functions-code.ts';
 import { hasWrittenSchema } from '../written-schema.ts';
 import { AppChecker } from './app-checker.ts';
@@ -31,6 +31,8 @@ export interface FollowSchemaOptions {
   readonly supervisor: Pick<Supervisor, 'allNodes' | 'nodes' | 'restartOneByOne'>;
   /** With the role `operate`; null: the nodes need none. */
   readonly token: string | null;
+  /** What to add where the stored data refuses a schema. */
+  readonly freshAdvice: readonly string[];
   readonly say: (line: string) => void;
 }
 
@@ -224,7 +226,10 @@ export class SchemaFollower {
     await this.#firstCheck;
     const app = await this.#checker.check(urls, signal);
     const generated = this.#generate();
-    if ('errors' in app) return generated.then(() => this.#sayRefused(names, app.errors));
+    if ('errors' in app)
+      return generated.then(() =>
+        this.#sayRefused(names, [...app.errors, ...(app.isAboutData ? this.#options.freshAdvice : [])]),
+      );
     const lines = [...app.warnings, ...app.findings.map(describeFinding)];
     say([`${names} changed. The nodes restart one after the other.`, ...lines].join('\n'));
     this.#given = null;

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { refusedChange } from '#server/checks/changes/schema-finding.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import { machineShare } from '#server/observability/machine.ts';
@@ -18,6 +19,8 @@ import { Supervisor } from './supervisor.ts';
 
 const readyBoundMs = 60_000;
 const demoTimeoutMs = 30_000;
+const startingFresh =
+  'If you do not need the stored data, start again with --fresh, which deletes all of it: `npm start -- --fresh`, or `npx instaface up --fresh`.';
 
 export interface UpCommand extends PrepareOptions {
   /** Undefined: only if the data began as the demo graph, and still is a demo. */
@@ -66,7 +69,8 @@ export async function up(command: UpCommand): Promise<void> {
   const helpers: ChildProcess[] = [];
   const stopped = stopOnSignal(supervisor, helpers, lock, say);
   const switchFlags = { accounts: command.accounts, social: command.social };
-  const follower = new SchemaFollower({ ownSchema, switchFlags, supervisor, token, say });
+  const freshAdvice = command.databaseUrl === null ? [startingFresh] : [];
+  const follower = new SchemaFollower({ ownSchema, switchFlags, supervisor, token, freshAdvice, say });
   supervisor.start();
   const stopFollowing = followAdded(supervisor, plan, say);
   const stopWarning = followDegraded(
@@ -95,6 +99,8 @@ export async function up(command: UpCommand): Promise<void> {
     if (!stopped.asked()) {
       stopFollowing();
       await supervisor.stop();
+      if (error instanceof Error && error.message.includes(refusedChange))
+        error.message = [error.message, ...freshAdvice].join('\n');
       throw error;
     }
   }

@@ -148,7 +148,7 @@ export function checkAssociationProperties(
   checkEntityProperties({ ...options, declaration: { type, key: null, properties: declared.properties } });
 }
 
-function checkDeclaredValue(property: PropertyDeclaration, value: JsonValue, path: string): void {
+export function checkDeclaredValue(property: PropertyDeclaration, value: JsonValue, path: string): void {
   if (!property.list) return checkScalar(property, value, path);
   if (!Array.isArray(value)) throw new GraphError('BAD_INPUT', `${path} must be a list of ${property.kind}`);
   checkConstraint(property.constraint ?? {}, value, path);

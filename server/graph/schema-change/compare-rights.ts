@@ -1,57 +1,26 @@
 /**
- * Judges a change of the schema by who gains a right to the stored data. `check` and every node do so.
+ * Judges a change of the schema by who gains a right to the stored data.
  *
  * A gain is refused until `@open` accepts it, unless the author has stated it (`suspects.ts`). Data that would lose its
  * meaning (`losses.ts`) is refused until `@abandon` accepts it, unless no right changes and nothing is missed.
  */
 import type { Declarations } from '../declarations.ts';
 import { withFormerEnds } from '../former-rules.ts';
-import { clausesOf } from '../rules/access-rules.ts';
+import { clausesOf, isClosed } from '../rules/access-rules.ts';
 import { excludingTypes } from '../rules/excluding-types.ts';
 import { never } from '../rules/logic.ts';
 import { rightsOf } from '../rules/read-rights.ts';
 import { GainCounter, type Answer, type Pace, type Question } from './count-gains.ts';
 import { describeGains, describeSample, describeWidening } from './describe-gains.ts';
-import { isAbandoned, lossesIn, possibleLosses, type Loss, type SchemaRecord, type StoredData } from './losses.ts';
+import { abandoning, type Finding } from './findings.ts';
+import { isAbandoned, lossesIn, possibleLosses, type Loss } from './losses.ts';
 import type { SchemaChange } from './meanings.ts';
+import type { SchemaRecord } from '../stored-schema.ts';
 import { formerSchema, hasRulesOf } from './recorded-rules.ts';
 import { conditionsOf, rightId, rightsIn, type Right } from './rights.ts';
 import { inputKey, inputsOf, propertyAt, ruleInputsOf, type RuleInput } from './rule-inputs.ts';
+import type { StoredValues } from './stored-values.ts';
 import { ownConditions, suspectsOf, type Suspect } from './suspects.ts';
-import { mayBeUnreadable, unreadableIn, type UnreadableFinding } from './unreadable-entities.ts';
-
-/** What a new schema means for one right. */
-export interface RightsFinding {
-  /** Only the first refuses the schema. The last: a sample has shown no gain. */
-  readonly code: 'RIGHTS_GAINED' | 'RIGHTS_WIDENED' | 'RIGHTS_SAMPLED';
-  /** The right, such as `read Post`. */
-  readonly subject: string;
-  readonly message: string;
-  readonly advice: string;
-}
-
-export interface Verdict {
-  readonly losses: readonly Loss[];
-  readonly rights: readonly RightsFinding[];
-  readonly unreadable: readonly UnreadableFinding[];
-}
-
-/** A node has refused its schema. Its code is that of all errors in a schema. */
-export class SchemaRefused extends Error {
-  readonly code = 'SCHEMA_CONTRADICTION';
-  readonly verdict: Verdict;
-  readonly record: SchemaRecord;
-
-  constructor(verdict: Verdict, record: SchemaRecord) {
-    super([...verdict.losses, ...verdict.rights, ...verdict.unreadable].map(({ message }) => message).join('\n'));
-    this.verdict = verdict;
-    this.record = record;
-  }
-}
-
-export function isRefused({ losses, rights, unreadable }: Verdict): boolean {
-  return losses.length + unreadable.length > 0 || rights.some(({ code }) => code === 'RIGHTS_GAINED');
-}
 
 /** Null if the record lacks the former rules, or if the cluster already runs this schema. */
 function changeTo(declared: Declarations, record: SchemaRecord): SchemaChange | null {
@@ -91,31 +60,38 @@ function suspectsIn(own: Declarations, record: SchemaRecord): readonly Suspect[]
   return change === null ? [] : suspectsOf(change);
 }
 
-/** False if `judgeChange` would read no data, and find nothing. */
-export function needsStoredData(own: Declarations, record: SchemaRecord): boolean {
-  if (mayBeUnreadable(own, record)) return true;
+/** False if `judgeRights` would read no data, and refuse nothing. */
+export function mayChangeRights(own: Declarations, record: SchemaRecord): boolean {
+  if (dropsAllRules(own, record)) return true;
   return possibleLosses(own, record).some((loss) => !isAbandoned(loss, own)) || suspectsIn(own, record).length > 0;
 }
 
-export async function judgeChange(
-  own: Declarations,
-  record: SchemaRecord,
-  data: StoredData,
-  pace: Pace,
-): Promise<Verdict> {
-  const verdict = await judgeRights(own, record, data, pace);
-  return { ...verdict, unreadable: await unreadableIn(data, { own, record }, verdict.losses) };
+/** Without any rule, everybody may do everything. That is one decision, and not one for each right. */
+function dropsAllRules(own: Declarations, record: SchemaRecord): boolean {
+  const change = changeTo(own, record);
+  return change !== null && isClosed(change.former.declarations.rules) && !isClosed(own.rules);
 }
 
-async function judgeRights(
+function withoutRules({ opened }: Declarations): Finding {
+  const isAccepted = opened?.has('everything no rules') === true;
+  return {
+    ...(isAccepted ? widened : { ...gained, acceptance: opening('everything', 'no rules') }),
+    subject: 'everything',
+    message: 'the schema has no rules any more, so every client can read, change and delete everything',
+    remedy: 'to prevent that, restore @subject and the rules. If a file of the schema is missing, put it back',
+  };
+}
+
+export async function judgeRights(
   own: Declarations,
   record: SchemaRecord,
-  data: StoredData,
+  values: StoredValues,
   pace: Pace,
-): Promise<Omit<Verdict, 'unreadable'>> {
+): Promise<readonly Finding[]> {
+  if (dropsAllRules(own, record)) return [withoutRules(own)];
   const [change, possible] = [changeTo(own, record), possibleLosses(own, record)];
   const open = possible.filter((loss) => !isAbandoned(loss, own));
-  if (change === null) return { losses: await lossesIn(data, open), rights: [] };
+  if (change === null) return [...(await lossesIn(values, open)).map(findingOfLoss), ...unknownRights(own, record)];
   const readers = new Map(possible.map((loss) => [loss, readersOf(change, loss)]));
   const suspects = suspectsOf(change);
   const affected = new Set(open.flatMap((loss) => readers.get(loss) ?? []));
@@ -123,7 +99,7 @@ async function judgeRights(
     ...suspects,
     ...affected.values().flatMap((right) => askForLoss(change, right)),
   ];
-  const [counter, answers] = [new GainCounter(change, data.values, pace), new Map<Question, Answer>()];
+  const [counter, answers] = [new GainCounter(change, values, pace), new Map<Question, Answer>()];
   for (const [nth, question] of questions.entries())
     answers.set(question, await counter.answer(question, questions.length - nth));
   const concerns = (loss: Loss, { at }: Question): boolean =>
@@ -135,10 +111,10 @@ async function judgeRights(
       .entries()
       .some(([question, { isSample, unstated }]) => concerns(loss, question) && (isSample || unstated !== null));
   const losses = await lossesIn(
-    data,
+    values,
     open.filter((loss) => isFelt(loss) || countsAnyway(change, loss, readers.get(loss) ?? [])),
   );
-  const [rights, effects] = [new Array<RightsFinding>(), new Map<Loss, string>()];
+  const [rights, effects] = [new Array<Finding>(), new Map<Loss, string>()];
   for (const suspect of suspects) {
     const answer = answers.get(suspect);
     const causes = possible.filter((loss) => concerns(loss, suspect));
@@ -156,7 +132,28 @@ async function judgeRights(
   }
   const withEffect = (loss: Loss): Loss =>
     effects.has(loss) ? { ...loss, message: `${loss.message}. ${effects.get(loss)}` } : loss;
-  return { losses: losses.map(withEffect), rights };
+  return [...losses.map(withEffect).map(findingOfLoss), ...rights];
+}
+
+function findingOfLoss({ name, mayAbandon, message, remedy, renaming }: Loss): Finding {
+  const replacing = '. If a new field replaces it, declare both, fill the new one, and then change the rule';
+  return {
+    code: 'MEANING_LOST',
+    severity: 'refusal',
+    subject: name,
+    message,
+    remedy: `to keep the data, ${remedy}${renaming && 'from' in renaming ? replacing : ''}`,
+    ...(mayAbandon && { acceptance: abandoning(name) }),
+    ...(renaming && { renaming }),
+  };
+}
+
+/** For stored data of 0.8.0, whose record lacks the former declarations. */
+function unknownRights({ digest }: Declarations, { ruleInputs }: SchemaRecord): readonly Finding[] {
+  if (ruleInputs?.rules !== undefined || ruleInputs?.running.includes(digest) !== false) return [];
+  const message = 'an earlier release has not recorded the former schema, so most effects of a change are not found';
+  const remedy = 'upgrade with the former schema first, and change it afterwards';
+  return [{ code: 'RIGHTS_UNKNOWN', severity: 'note', subject: 'schema', message, remedy }];
 }
 
 /** The former rights that have read the data, and that the new schema still has. */
@@ -194,11 +191,14 @@ function askForLoss({ own }: SchemaChange, former: Right): Question[] {
 }
 
 /** Whether the loss counts although no right to the stored data changes. It does unless a migration or a new field explains it. */
-function countsAnyway(change: SchemaChange, { input, kind, renaming }: Loss, readers: readonly Right[]): boolean {
+function countsAnyway(
+  change: SchemaChange,
+  { input, kind, successors = [] }: Loss,
+  readers: readonly Right[],
+): boolean {
   const { former, own, record } = change;
   if (input === undefined || kind === undefined) return true;
   if (kind === 'default') return readers.some(({ right }) => right === 'create' || right === 'add');
-  const successors = renaming?.to ?? [];
   if (!own.entities.has(input.type)) {
     // The data of a removed type is only missed if a new one has all its properties.
     const names = new Set(former.declarations.entities.get(input.type)?.properties.keys());
@@ -224,25 +224,27 @@ function countsAnyway(change: SchemaChange, { input, kind, renaming }: Loss, rea
   return successors.some((each) => !isPrepared(each) && excludes(own, each) === excludes(former.declarations, input));
 }
 
-function findingOf(own: Declarations, suspect: Suspect, answer: Answer, isAccepted: boolean): RightsFinding | null {
+const gained = { code: 'RIGHTS_GAINED', severity: 'refusal' } as const;
+const widened = { code: 'RIGHTS_WIDENED', severity: 'note' } as const;
+
+function opening(right: string, change: string): string {
+  return `if it is intended, add \`extend schema @open(right: "${right}", change: "${change}")\``;
+}
+
+function findingOf(own: Declarations, suspect: Suspect, answer: Answer, isAccepted: boolean): Finding | null {
   const { at, change, isOnlyRenamed, isUndecided } = suspect;
   const { gains, unstated } = answer;
   const subject = `${at.right} ${at.place}`;
   if (unstated !== null && !isAccepted && own.opened?.has(`${subject} ${change}`) !== true) {
-    const acceptance = `extend schema @open(right: "${subject}", change: "${change}")`;
-    const advice = `to prevent that, change the schema or the data first; if it is intended, add \`${acceptance}\``;
-    return { code: 'RIGHTS_GAINED', subject, message: describeGains(own, suspect, answer, unstated), advice };
+    const [message, remedy] = [describeGains(own, suspect, answer, unstated), `to prevent that, ${suspect.remedy}`];
+    return { ...gained, subject, message, remedy, acceptance: opening(subject, change) };
   }
-  const notice = { code: 'RIGHTS_WIDENED', subject, advice: 'see whether that is intended' } as const;
+  const notice = { ...widened, subject, remedy: 'see whether that is intended' };
   if (gains !== null) return { ...notice, message: describeGains(own, suspect, answer, gains) };
   if (isUndecided === 'always' || (isUndecided !== undefined && answer.stored === 0 && at.kind !== 'action'))
     return { ...notice, message: describeWidening(suspect) };
   if (!answer.isSample || isOnlyRenamed === true) return null;
   const message = `nobody was found who gains this right. ${describeSample(own, at, answer)}`;
-  return {
-    code: 'RIGHTS_SAMPLED',
-    subject,
-    message,
-    advice: 'if a migration had to come first, make sure that it has ended',
-  };
+  const remedy = 'if a migration had to come first, make sure that it has ended';
+  return { ...notice, code: 'RIGHTS_SAMPLED', message, remedy };
 }

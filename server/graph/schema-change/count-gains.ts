@@ -1,5 +1,6 @@
 /** Decides the former and the new rules on the stored graph, and counts where somebody gains a right. */
 import { typesIn, type Declarations } from '../declarations.ts';
+import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { isAnyPerson, isAboutCaller } from '../rules/client-conditions.ts';
@@ -38,6 +39,8 @@ export interface Answer {
   gains: Gains | null;
   /** Those that the author has not stated. */
   unstated: Gains | null;
+  /** The people and the other ends that these name as examples. */
+  examples: readonly (Entity | null)[];
 }
 
 export interface Pace {
@@ -84,7 +87,7 @@ export class GainCounter {
     // The first read may have waited for the database to catch up.
     const allEndMs = (this.#endMs ??= nowMs() + msMax);
     const stored = counts.reduce((sum, count) => sum + count, 0);
-    const answer: Answer = { decided: 0, read: 0, stored, isSample: false, gains: null, unstated: null };
+    const answer: Answer = { decided: 0, read: 0, stored, isSample: false, gains: null, unstated: null, examples: [] };
     const cuts = (): number => this.#finders.now.cuts + this.#finders.before.cuts;
     const cutsBefore = cuts();
     if (types.length === 0) await this.#decide(question, [ofAction], answer);
@@ -112,6 +115,11 @@ export class GainCounter {
       answer.read += read;
     }
     answer.isSample ||= cuts() > cutsBefore;
+    const named = [answer.gains, answer.unstated].flatMap((each) => [
+      ...(each?.people.values().take(1) ?? []),
+      each?.example.target,
+    ]);
+    answer.examples = await sample.entities(named.flatMap((id) => id ?? []));
     return answer;
   }
 

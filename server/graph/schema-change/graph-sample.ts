@@ -2,7 +2,7 @@
 import type { ListPrefix } from '../cache-key.ts';
 import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import { idsPerReadMax, type StoredValues } from './stored-values.ts';
+import { idsPerReadMax, partsOf, type StoredValues } from './stored-values.ts';
 
 /** A large type is read at this many places in turn, since old and new entities often differ. */
 const places = 16;
@@ -95,8 +95,4 @@ export class GraphSample {
     }
     return ids.map((id) => known.get(id) ?? unknownList);
   }
-}
-
-function* partsOf<Item>(items: readonly Item[], length: number): Generator<readonly Item[]> {
-  for (let start = 0; start < items.length; start += length) yield items.slice(start, start + length);
 }

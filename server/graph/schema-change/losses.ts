@@ -13,15 +13,13 @@ import { jsonEqual } from '../json.ts';
 import { operators } from '../query/operators.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { entityTypeName, propertyName, storedValue, valueIn } from '../schema-names.ts';
-import type { StoredSchema } from '../stored-schema.ts';
+import type { Renaming } from './findings.ts';
+import { ofLength, ofProperties, ofTarget, runProbes, type Probe } from './probes.ts';
+import type { SchemaRecord } from '../stored-schema.ts';
 import { dataName, deletionRule, fieldName, inputKey, propertyAt, ruleInputsOf } from './rule-inputs.ts';
 import type { AssociationInput, PropertyInput, RuleInput, UsedInput } from './rule-inputs.ts';
-import type { StoredPages, StoredSearches } from './stored-pages.ts';
 import type { StoredValues } from './stored-values.ts';
 import { unrecordedInputs } from './unrecorded-inputs.ts';
-
-export type SchemaRecord = Pick<StoredSchema, 'associations' | 'defaults' | 'guards' | 'ruleInputs'> &
-  Partial<Pick<StoredSchema, 'keys'>>;
 
 export interface Loss {
   /** What `@abandon` must state. It names the change too, so that it does not allow a later one of another kind. */
@@ -31,30 +29,26 @@ export interface Loss {
   readonly message: string;
   /** How to keep the data, if no renaming does. */
   readonly remedy: string;
-  /** What may have been renamed without `@was`, and to what. With `value`, it is this value of an enum. */
-  readonly renaming?: { readonly from: RuleInput; readonly to: readonly RuleInput[]; readonly value?: string };
+  readonly renaming?: Renaming;
+  /** What the rules read in place of a replaced field. */
+  readonly successors?: readonly RuleInput[];
   /** The data, as the former rules have read it. */
   readonly input?: RuleInput;
   /** A field is replaced, or a default has changed. That may be harmless. Absent: stored values are misread or hidden. */
   readonly kind?: 'replaced' | 'default';
   /** It concerns all rules. */
   readonly isOfSubject?: boolean;
-  /** Whether the graph has such data. */
-  readonly isIn: (data: StoredData) => Promise<boolean>;
-}
-
-export interface StoredData extends StoredSearches {
-  readonly values: StoredValues;
-  readonly pages: StoredPages;
-  /** True for `check`, which reads the whole graph anyway, and for which no node waits. */
-  readonly isReadWhole: boolean;
+  readonly probe: Probe;
 }
 
 /** Those of these losses whose data is stored, each name once. */
-export async function lossesIn(data: StoredData, possible: readonly Loss[]): Promise<readonly Loss[]> {
-  const found = new Map<string, Loss>();
-  for (const loss of possible) if (!found.has(loss.name) && (await loss.isIn(data))) found.set(loss.name, loss);
-  return [...found.values()];
+export async function lossesIn(values: StoredValues, possible: readonly Loss[]): Promise<readonly Loss[]> {
+  const found = await runProbes(
+    values,
+    possible.map(({ probe }) => probe),
+  );
+  const stored = possible.filter(({ probe }) => found.has(probe));
+  return stored.filter((loss) => stored.find(({ name }) => name === loss.name) === loss);
 }
 
 export function isAbandoned({ mayAbandon, name }: Loss, { abandoned }: Declarations): boolean {
@@ -129,27 +123,34 @@ function replaced(own: Declarations, former: RuleInput, use: FormerUse): readonl
   const successors = successorsOf(own, former, use);
   const [first] = successors;
   if (first === undefined) return [];
-  const [name, to] = [dataName(former), successors.map(({ input }) => input)];
-  const isIn: Loss['isIn'] = (data) => {
-    if (former.property === null) return data.hasList(former, 1);
-    // Entities without a value of their own have read the default.
-    const keepsDefault = to.some((each) => each.property !== null && jsonEqual(each.defaultValue, former.defaultValue));
-    const losesDefault = former.rules.length > 0 && former.defaultValue !== null && !keepsDefault;
-    return data.hasProperties(former, (stored) => losesDefault || Object.hasOwn(stored, former.property));
-  };
+  const to = successors.map(({ input }) => input);
+  // Entities without a value of their own have read the default.
+  const losesDefault = ({ defaultValue, rules }: PropertyInput): boolean =>
+    rules.length > 0 &&
+    defaultValue !== null &&
+    !to.some((each) => each.property !== null && jsonEqual(each.defaultValue, defaultValue));
+  const probe =
+    former.property === null
+      ? ofLength(former.type, former.association, (length) => length > 0)
+      : ofProperties(former, (stored) => losesDefault(former) || Object.hasOwn(stored, former.property));
   const reader = readerName(first, former, use.rulesBefore.get(inputKey(first.input)));
+  const renaming = renamingOf(own, former, to);
+  const { name } = renaming;
+  const cause = 'types' in renaming ? `the type ${name} is gone, while its entities are stored. So ` : '';
+  const message = `${cause}${reader} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${dataName(former)}`;
+  const remedy = 'restore its former declaration';
   return [
-    {
-      name,
-      mayAbandon: true,
-      message: `${reader} depends on ${fieldName(own, first.input)}, and would miss what is stored as ${name}`,
-      remedy: 'restore its former declaration',
-      renaming: { from: former, to },
-      kind: 'replaced',
-      input: former,
-      isIn,
-    },
+    { name, mayAbandon: true, message, remedy, renaming, successors: to, kind: 'replaced', input: former, probe },
   ];
+}
+
+/** If the type at one end is gone, that has been renamed, and its name stands for all of its data. */
+function renamingOf(own: Declarations, from: RuleInput, to: readonly RuleInput[], name?: string): Renaming {
+  const endsOf = (input: RuleInput) => [input.type, ...(input.property === null ? typesIn(input.toType) : [])];
+  const formerType = endsOf(from).find((type) => !own.entities.has(type));
+  if (formerType === undefined) return { name: name ?? dataName(from), from, to };
+  const types = [...new Set(to.flatMap(endsOf)).difference(new Set(endsOf(from)))];
+  return { name: name ?? formerType, formerType, types };
 }
 
 function changedProperty(former: PropertyInput, property: PropertyDeclaration, now: UsedInput): readonly Loss[] {
@@ -164,7 +165,7 @@ function changedProperty(former: PropertyInput, property: PropertyDeclaration, n
       input: former,
       mayAbandon: true,
       message: `${readerName(now, former)} depends on ${propertyName(property)}, and ${effect}`,
-      isIn: (stored) => stored.hasProperties(former, (all) => test(valueIn(property, all) ?? null)),
+      probe: ofProperties(former, (all) => test(valueIn(property, all) ?? null)),
     });
   const { kind, values, defaultValue = null } = property;
   const isAllowed = (value: JsonValue): boolean => values?.some((each) => each === value) ?? isOfKind(property, value);
@@ -172,8 +173,8 @@ function changedProperty(former: PropertyInput, property: PropertyDeclaration, n
     for (const value of former.values.filter((each) => !isAllowed(storedValue(property, each)))) {
       const effect = `its enum lacks the stored value ${value}`;
       const remedy = `leave ${value} in the enum until nothing has it`;
-      const renaming = { from: former, to: [now.input], value };
-      lose({ name: `${data}.${value}`, effect, remedy, renaming }, (stored) => stored === value);
+      const renaming = { name: `${data}.${value}`, from: former, to: [now.input], value };
+      lose({ name: renaming.name, effect, remedy, renaming }, (stored) => stored === value);
     }
   } else if (former.kind !== null && (kind !== former.kind || values !== undefined)) {
     const name = `${data} as ${former.values === null ? former.kind : 'enum'}`;
@@ -218,13 +219,9 @@ function changedAssociation(own: Declarations, former: AssociationInput, now: Us
     mayAbandon: true,
     message: `${depends}, whose stored associations lead to a ${entityTypeName(own, type)}, which it no longer allows`,
     remedy: 'let the field lead to that type until these associations are replaced',
-    renaming: { from: former, to: [input] },
+    renaming: renamingOf(own, former, [input], `${dataName(former)} to ${type}`),
     input: former,
-    isIn: async (data) =>
-      (await data.hasList(former, 1)) &&
-      (inverse === null
-        ? data.hasProperties({ type, association: null }, () => true)
-        : data.hasList({ type, association: inverse }, 1)),
+    probe: ofTarget(former.type, { type: former.association, inverse, single: false }, type),
   }));
   // A deletion finds its dependents by the inverse.
   if (inverse !== null && inverse !== input.inverse && input.onDelete !== null)
@@ -233,8 +230,8 @@ function changedAssociation(own: Declarations, former: AssociationInput, now: Us
       mayAbandon: true,
       message: `${depends}, and would miss the associations whose inverse is stored as ${inverse}`,
       remedy: 'restore its former inverse',
-      renaming: { from: former, to: [input] },
-      isIn: (data) => data.hasList(former, 1),
+      renaming: { name: inverse, from: former, to: [input] },
+      probe: ofLength(former.type, former.association, (length) => length > 0),
     });
   return losses;
 }
@@ -257,7 +254,7 @@ function madeSingle(own: Declarations, now: UsedInput, { associations, ruleInput
       message: `${readerName(now, input)} depends on ${fieldName(own, input)}, which was a list. A stored ${entityTypeName(own, input.type)} has several entries, and would show only the newest${effect}`,
       remedy: 'keep the list until each entity has at most one entry',
       input,
-      isIn: (data) => data.hasList(input, 2),
+      probe: ofLength(input.type, input.association, (length) => length > 1),
     },
   ];
 }
@@ -267,21 +264,21 @@ function changedSubject(own: Declarations, { ruleInputs }: SchemaRecord): readon
     each ? { ...each, association: null, kind: null, values: null, defaultValue: null, rules: [] } : undefined,
   );
   if (!former || !now || (former.type === now.type && propertyAt(own, former)?.name === now.property)) return [];
+  const name = `${dataName(former)} as the subject`;
   return [
     {
-      name: `${dataName(former)} as the subject`,
+      name,
       mayAbandon: true,
       message: `all rules depend on @subject, which is ${fieldName(own, now)}, while tokens name the stored people by ${dataName(former)}`,
       remedy: 'restore the former subject',
       isOfSubject: true,
-      renaming: { from: former, to: [now] },
-      isIn: (data) =>
-        data.hasProperties(
-          former,
-          (stored) =>
-            Object.hasOwn(stored, former.property) &&
-            (former.type !== now.type || stored[former.property] !== stored[now.property]),
-        ),
+      renaming: renamingOf(own, former, [now], name),
+      probe: ofProperties(
+        former,
+        (stored) =>
+          Object.hasOwn(stored, former.property) &&
+          (former.type !== now.type || stored[former.property] !== stored[now.property]),
+      ),
     },
   ];
 }

@@ -3,7 +3,7 @@ import { isOneOf, typesIn, type Declarations } from '../declarations.ts';
 import { jsonEqual } from '../json.ts';
 import type { FormerSchema } from './recorded-rules.ts';
 import { fieldName, propertyAt, type AssociationInput, type PropertyInput, type RuleInput } from './rule-inputs.ts';
-import type { SchemaRecord } from './losses.ts';
+import type { SchemaRecord } from '../stored-schema.ts';
 
 /** A change from the recorded schema to another one. */
 export interface SchemaChange {
@@ -46,7 +46,7 @@ export function mayReadOtherValues({ former, own }: SchemaChange, input: RuleInp
   const { renamed, renamedValues = new Map<string, string>() } = now;
   if (renamedValues.values().some((name) => before.values?.includes(name))) return true;
   if (renamed === before.renamed) return false;
-  // Unless the schema was strict, people could write any name.
+  // For stored data of 0.9.0: unless its schema was strict, people could write any name.
   if (former.declarations.rules?.isStrict !== true || renamed === undefined) return true;
   const isKnown = propertyAt(former.declarations, { ...input, property: renamed }) !== undefined;
   return isKnown || former.removed.has(`property read ${input.type}.${renamed}`);

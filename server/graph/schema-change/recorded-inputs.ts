@@ -14,6 +14,8 @@ export type RecordedInputs = {
   readonly inputs: readonly RuleInput[];
   /** Absent: the last leader was of 0.8.0, and has dropped them. */
   readonly rules?: RecordedRules;
+  /** Whether the leader has had accounts. Absent: it was of 0.9.0 or earlier. */
+  readonly hasAccounts?: boolean;
 };
 
 /** The oldest ones beyond these numbers are forgotten. */
@@ -28,7 +30,9 @@ export function recordInputs(
 ): RecordedInputs {
   const used = ruleInputsOf(own);
   const former = (recorded?.inputs ?? [])
-    .filter((input) => !used.has(inputKey(input)) && own.abandoned?.has(dataName(input)) !== true)
+    .filter(
+      (input) => !used.has(inputKey(input)) && ![dataName(input), input.type].some((name) => own.abandoned?.has(name)),
+    )
     .map((input) => ({ ...input, rules: [] }));
   const subject = own.rules?.subject ?? recorded?.subject ?? null;
   return {
@@ -36,5 +40,6 @@ export function recordInputs(
     subject: subject && { type: subject.type, property: subject.property },
     inputs: [...used.values().map(({ input }) => input), ...former.slice(0, formerInputsMax)],
     rules: recordRules(recorded?.rules, withFormerEnds(own, guards)),
+    hasAccounts: own.hasAccounts === true,
   };
 }

@@ -1,8 +1,7 @@
 /** The types and rules of the leader's schema, as the cluster records them. A new schema is compared with these. */
 import { hash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { associationsFrom, type Declarations } from '../declarations.ts';
-import type { EntityType } from '../identifiers.ts';
+import { type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { Rule } from '../rules/access-rules.ts';
 import { rightsIn } from './rights.ts';
@@ -52,16 +51,6 @@ export function formerDeclarations(record: WithRules): Declarations | null {
 /** Whether the record has the types and rules of this schema. */
 export function hasRulesOf({ ruleInputs }: WithRules, own: Declarations): boolean {
   return ruleInputs?.rules?.hash === hashOf(own);
-}
-
-/** Whether the schema is a new one, in which this type has the fields that it had. Only its rules may differ, apart from those of its properties. */
-export function keepsType(record: WithRules, own: Declarations, type: EntityType): boolean {
-  const former = hasRulesOf(record, own) ? null : formerDeclarations(record);
-  const partOf = (each: Declarations): string => {
-    const { isStrict, properties, subject } = each.rules ?? {};
-    return asJson([each.entities.get(type), associationsFrom(each, type), properties?.get(type), isStrict, subject]);
-  };
-  return former !== null && partOf(former) === partOf(own);
 }
 
 const hashOf = oncePer((own: Declarations) => hash('sha256', asJson(comparedPart(own)), 'base64url').slice(0, 22));

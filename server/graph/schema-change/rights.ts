@@ -22,9 +22,6 @@ export interface Right extends PlacedRule {
   readonly isRepeated?: boolean;
 }
 
-/** The member of the right to read the properties that a type does not declare. No property can have this name. */
-export const undeclaredProperties = '(undeclared)';
-
 export function rightId({ kind, key }: Pick<PlacedRule, 'kind' | 'key'>): string {
   return `${kind} ${key}`;
 }
@@ -32,9 +29,7 @@ export function rightId({ kind, key }: Pick<PlacedRule, 'kind' | 'key'>): string
 /** By `rightId`. */
 export const rightsIn = oncePer((own: Declarations): ReadonlyMap<string, Right> => {
   const rights = placedRules(own).flatMap((placed): Right | Right[] => {
-    if (placed.kind === 'association') return rightOfAssociation(own, placed);
-    const right = { ...placed, needs: needsOf(own, placed) };
-    return placed.kind === 'entity' && placed.right === 'read' ? [right, rightToUndeclared(own, placed)] : right;
+    return placed.kind === 'association' ? rightOfAssociation(own, placed) : { ...placed, needs: needsOf(own, placed) };
   });
   return new Map(rights.map((right) => [rightId(right), right]));
 });
@@ -73,12 +68,13 @@ function byType(types: string, conditionsFor: (type: string) => Conditions): Con
 }
 
 /** Only a person with an entity changes anything, if the schema has a subject. */
-export function mayChange({ rules }: Declarations): Conditions {
+function mayChange({ rules }: Declarations): Conditions {
   return rules?.subject ? ifCaller(anyPerson({ isOfDenial: false })) : [];
 }
 
 function needsOf(own: Declarations, { from, kind, member, right, rule }: PlacedRule): Conditions {
-  if (kind === 'named' || kind === 'action') return [];
+  if (kind === 'named') return [];
+  if (kind === 'action') return own.visitorCalls?.includes(member) === true ? [] : mayChange(own);
   const [sees, changes] = [may(own, 'read', from), mayChange(own)];
   if (right === 'read') return kind === 'entity' ? [] : sees;
   if (right === 'create') return changes;
@@ -87,19 +83,6 @@ function needsOf(own: Declarations, { from, kind, member, right, rule }: PlacedR
   const seesValue = conditionsOf(own.rules?.properties.get(from)?.get(member)?.read ?? noRule);
   // A property is written by an update, or by the creation of its entity.
   return [...changes, ...anyOf([[...sees, ...seesValue, ...may(own, 'update', from)], may(own, 'create', from)])];
-}
-
-function rightToUndeclared(own: Declarations, ofEntity: PlacedRule): Right {
-  const { from, key, place } = ofEntity;
-  return {
-    ...ofEntity,
-    kind: 'property',
-    member: undeclaredProperties,
-    key: `${key}.${undeclaredProperties}`,
-    place: `${place}.properties`,
-    rule: own.rules?.isStrict ? nobody : noRule,
-    needs: may(own, 'read', from),
-  };
 }
 
 function rightOfAssociation(own: Declarations, placed: PlacedRule): Right | [] {

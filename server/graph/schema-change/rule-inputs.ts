@@ -1,6 +1,7 @@
 /** Finds the properties and associations that the rules of a schema read. `onDelete` counts as a rule. */
 import { hash } from 'node:crypto';
-import { isOneOf, typesIn, type Declarations, type PropertyDeclaration } from '../declarations.ts';
+import { isOneOf, typesIn } from '../declarations.ts';
+import type { AssociationDeclaration, Declarations, PropertyDeclaration } from '../declarations.ts';
 import { inverseName, isInverseName } from '../derived-names.ts';
 import type { JsonValue } from '../entity.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
@@ -78,8 +79,18 @@ export function fieldName(own: Declarations, input: RuleInput): string {
   return `${owner?.type ?? type}.${property ? propertyName(property) : input.property}`;
 }
 
-function propertiesAt({ associations, entities }: Declarations, { type, association }: Omit<Place, 'property'>) {
+export function propertiesAt({ associations, entities }: Declarations, { type, association }: Omit<Place, 'property'>) {
   return (association === null ? entities.get(type) : associations.get(association)?.properties)?.properties;
+}
+
+export function propertyInput(owner: Omit<Place, 'property'>, declared: PropertyDeclaration): PropertyInput {
+  const { name: property, kind, values = null, defaultValue = null } = declared;
+  return { ...owner, property, kind, values, defaultValue, rules: [] };
+}
+
+export function associationInput(type: EntityType, declared: AssociationDeclaration): AssociationInput {
+  const { type: association, field = null, inverse, toType, single, onDelete = null } = declared;
+  return { type, association, property: null, field, inverse, toType, single, onDelete, rules: [] };
 }
 
 /** By `inputKey`. The rules of modules are left out, since no app can change what they read. */
@@ -156,9 +167,8 @@ class InputCollector {
   addAssociation(association: AssociationType, types: string, reader: Reader): void {
     const declared = this.#own.associations.get(association);
     if (declared === undefined) return;
-    const { field = null, inverse, fromType, toType, single, onDelete = null } = declared;
-    for (const type of typesIn(types).filter((each) => isOneOf(fromType, each)))
-      this.#add({ type, association, property: null, field, inverse, toType, single, onDelete, rules: [] }, reader);
+    for (const type of typesIn(types).filter((each) => isOneOf(declared.fromType, each)))
+      this.#add(associationInput(type, declared), reader);
   }
 
   #addProperty(condition: IndexCondition, scope: Scope): void {
@@ -167,8 +177,7 @@ class InputCollector {
     for (const type of typesIn(types))
       for (const declared of propertiesAt(this.#own, { type, association })?.values() ?? []) {
         if (formsOf(declared).every(({ key }) => key !== condition.property)) continue;
-        const { name: property, kind, values = null, defaultValue = null } = declared;
-        this.#add({ type, association, property, kind, values, defaultValue, rules: [] }, scope.reader, condition);
+        this.#add(propertyInput({ type, association }, declared), scope.reader, condition);
       }
   }
 

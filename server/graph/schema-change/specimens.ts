@@ -2,21 +2,24 @@
 import { typesIn } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { declaresProperty, valueIn, withoutHidden } from '../schema-names.ts';
+import { valueIn } from '../schema-names.ts';
 import { visitor } from './audience.ts';
 import type { Candidate } from './find-audiences.ts';
 import type { GraphSample } from './graph-sample.ts';
 import type { SchemaChange } from './meanings.ts';
-import { undeclaredProperties, type Right } from './rights.ts';
+import { type Right } from './rights.ts';
 
 /** An entity at which a rule stands, or one of its associations. */
 export interface Specimen {
-  readonly entity: Pick<Entity, 'id' | 'type'>;
+  readonly entity: Pick<Entity, 'id' | 'type' | 'properties'>;
   readonly candidate: Candidate;
 }
 
 /** The rule of an action is about no entity. */
-export const ofAction: Specimen = { entity: { id: visitor, type: '' }, candidate: { id: visitor, edge: null } };
+export const ofAction: Specimen = {
+  entity: { id: visitor, type: '', properties: {} },
+  candidate: { id: visitor, edge: null },
+};
 
 /** The right to add is also tried with this many entities of each type that are not in the list. */
 const otherTargetsMax = 8;
@@ -67,19 +70,8 @@ async function someOf(sample: GraphSample, types: string): Promise<readonly Enti
 }
 
 /** False if the right is to read a property, and the entity has nothing to show. */
-function hasValue(
-  { own, record }: SchemaChange,
-  { kind, member, right }: Right,
-  { properties, type }: Entity,
-): boolean {
+function hasValue({ own }: SchemaChange, { kind, member, right }: Right, { properties, type }: Entity): boolean {
   if (kind !== 'property' || right !== 'read') return true;
-  const declared = own.entities.get(type)?.properties;
-  const isGuarded = (name: string) =>
-    record.guards.some((each) => each.type === type && each.name === name && each.right === 'read');
-  if (member === undeclaredProperties)
-    return Object.keys(withoutHidden(properties, declared)).some(
-      (name) => !declaresProperty(declared, name) && !isGuarded(name),
-    );
-  const property = declared?.get(member);
+  const property = own.entities.get(type)?.properties.get(member);
   return property !== undefined && (valueIn(property, properties) ?? property.defaultValue ?? null) !== null;
 }

@@ -20,3 +20,7 @@ export interface StoredValues {
   /** The newest `length` edges of each list, or all. Keep `from.length × length` below about 25,000. */
   lists(from: readonly EntityId[], type: AssociationType, length: number): Promise<readonly ListPrefix[]>;
 }
+
+export function* partsOf<Item>(items: readonly Item[], length: number): Generator<readonly Item[]> {
+  for (let start = 0; start < items.length; start += length) yield items.slice(start, start + length);
+}

@@ -6,19 +6,18 @@ import { hash } from 'node:crypto';
 import { isOneOf, typesIn, type AssociationDeclaration } from '../declarations.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import { clausesOf, isOpen, nobody, textsOf, type Clause, type Rule } from '../rules/access-rules.ts';
-import { anyChange, sendingPictures } from '../rules/actions.ts';
 import { never } from '../rules/logic.ts';
 import { isStatedByApp } from '../rules/read-rights.ts';
 import { revealedBy } from '../rules/revealed.ts';
 import { cascadesUpwards } from '../rules/upward-cascades.ts';
 import { conditionsAtStart, follows, isWithin } from '../rules/within.ts';
 import { mayReadOtherValues, newMeaningOf, type SchemaChange } from './meanings.ts';
-import { anyClause, atTarget, conditionsOf, mayChange, mayDelete, rightId, rightsIn, type Right } from './rights.ts';
-import { inputsOf } from './rule-inputs.ts';
+import { anyClause, atTarget, conditionsOf, mayDelete, rightId, rightsIn, type Right } from './rights.ts';
+import { fieldName, inputsOf } from './rule-inputs.ts';
 
 /** A right that somebody may gain. */
 export interface Suspect {
-  /** Beside those of rules, `right` is `delete` for a new CASCADE, `release` for a former RESTRICT, `reveal` for a computed property, and `bypass` for a dropped `@strict`. */
+  /** Beside those of rules, `right` is `delete` for a new CASCADE, `release` for a former RESTRICT, and `reveal` for a computed property. */
   readonly at: Right;
   /** Who has the right now, under the new schema. */
   readonly now: Conditions;
@@ -28,6 +27,8 @@ export interface Suspect {
   readonly stated: { readonly granted: Conditions; readonly denied: Conditions };
   /** Completes «because …». */
   readonly reason: string;
+  /** How to prevent the gain. */
+  readonly remedy: string;
   /** When the conditions are wider in a way that the stored data does not show: always, or only if there is none. */
   readonly isUndecided?: 'always' | 'without data';
   /** Its conditions and their meaning are as before, apart from a new `@was`. */
@@ -51,7 +52,6 @@ export function suspectsOf(change: SchemaChange): readonly Suspect[] {
     const found = [
       former === undefined ? returning(change, right) : changed(change, right, former),
       right.kind === 'property' && right.right === 'read' ? revealing(change, right) : null,
-      right.kind === 'action' && right.member === anyChange ? bypassing(change, right) : null,
     ];
     if (right.kind === 'association' && right.right === 'read')
       for (const type of new Set([right.member, association?.inverse ?? right.member]))
@@ -90,6 +90,7 @@ function changed(change: SchemaChange, right: Right, former: Right): Found {
     before: hasSameOwners ? conditionsOf(former.rule) : ownConditions(former),
     stated,
     reason: reasonOf(change, right, former),
+    remedy: remedyOf(change, right, former),
     isOnlyRenamed: isProven && hasSameMeaning,
     ...((!isNoWider || (!isProven && right.owners === undefined)) && {
       isUndecided: isAboutNew ? 'always' : 'without data',
@@ -114,7 +115,7 @@ function statedGains(change: SchemaChange, right: Right, former: Right): Suspect
   return { granted: now.grants === null ? [] : anyClause(now.grants.filter(isSettled)), denied: anyClause(misread) };
 }
 
-/** With a new `@strict`, the grants of `write` also count beside those that have replaced them so far. */
+/** For stored data of 0.9.0: unless its schema was strict, a grant to create, update or delete replaced those of `write`. */
 function beginsToAdd({ former, own }: SchemaChange, { kind, right }: Right): boolean {
   const isNewlyStrict = own.rules?.isStrict === true && former.declarations.rules?.isStrict !== true;
   return isNewlyStrict && kind === 'entity' && right !== 'read';
@@ -140,8 +141,7 @@ function reasonsIn(change: SchemaChange, right: Right, clauses: readonly Clause[
 
 function reasonOf(change: SchemaChange, right: Right, former: Right): string {
   const [now, was] = [right.rule, former.rule];
-  if (isMissing(right, former))
-    return endsStrict(change) && was.grants?.length === 0 ? 'it has no rule, and @strict is gone' : 'its rule is gone';
+  if (isMissing(right, former)) return 'its rule is gone';
   const meanings = reasonsIn(change, right, clausesOf(now));
   const [grants, formerGrants] = [now.grants ?? now.openedBy ?? [], was.grants ?? []];
   const gained = was.grants === null && former.owners === undefined ? [] : added(grants, formerGrants);
@@ -155,7 +155,7 @@ function reasonOf(change: SchemaChange, right: Right, former: Right): string {
   const parts = [
     ...meanings,
     ...(gained.length > 0 ? [granted] : []),
-    ...(gained.length > 0 && beginsToAdd(change, right) ? ['with @strict, write adds to the other grants'] : []),
+    ...(gained.length > 0 && beginsToAdd(change, right) ? ['write adds to the other grants'] : []),
     ...(lifted ? [`it is no longer denied to ${lifted}`] : []),
   ];
   return (
@@ -164,6 +164,18 @@ function reasonOf(change: SchemaChange, right: Right, former: Right): string {
       ? 'a renamed field has values under its new name'
       : 'the association belongs to another end')
   );
+}
+
+function remedyOf(change: SchemaChange, right: Right, { rule: { grants, denials } }: Right): string {
+  const inputs = inputsOf(change.own, right, clausesOf(right.rule));
+  const fields = inputs.flatMap((input) => (newMeaningOf(change, input) === null ? [] : fieldName(change.own, input)));
+  if (fields.length > 0)
+    return `go back to the former schema, and give ${fields.join(' and ')} the right values before a rule depends on that`;
+  const granted = grants === null ? [] : `granted it to ${textsOf(grants).join(', ') || 'nobody'}`;
+  const denied = denials.length === 0 ? [] : `denied it to ${textsOf(denials).join(', ')}`;
+  const texts = [granted, denied].flat().join(', and ');
+  const way = beginsToAdd(change, right) ? 'state create, update and delete in place of write, as in' : 'restore';
+  return texts ? `${way} the former rule, which ${texts}` : `restore the former declaration of ${right.place}`;
 }
 
 /** A type or field that the last schema lacked. An earlier one may have stored data for it. */
@@ -193,6 +205,7 @@ function returning(change: SchemaChange, right: Right): Found {
     before: never,
     stated: isRestored || isShownAgain ? allStated : noneStated,
     reason: `${right.place} still has what an earlier schema has stored${isRestored ? '' : ', under another rule'}`,
+    remedy: `give ${right.place} a rule that is no wider than its last one, or another name, or purge its data first`,
     isRestored,
   };
 }
@@ -212,27 +225,7 @@ function revealing({ former: { declarations }, own }: SchemaChange, right: Right
     before: never,
     stated: isUnstated ? noneStated : allStated,
     reason: `it has includeHidden, and tells of ${news.map(({ name }) => name).join(', ')}, which not all of its readers may read`,
-  };
-}
-
-function endsStrict({ former, own }: SchemaChange): boolean {
-  return former.declarations.rules?.isStrict === true && own.rules?.isStrict !== true;
-}
-
-/** What `@strict` has protected beside the rights. Functions may rely on it, and their code is not compared. */
-function bypassing(change: SchemaChange, right: Right): Found {
-  if (!endsStrict(change)) return null;
-  const { own } = change;
-  const hasFunctions = own.calls?.some((call) => call.startsWith('Mutation.')) === true;
-  const stored = own.entities.values().flatMap(({ properties }) => properties.values());
-  const hasPictures = stored.some(({ kind }) => kind.endsWith(sendingPictures));
-  const pictures = hasPictures ? ", pictures show the camera's location," : '';
-  return {
-    at: { ...right, right: 'bypass', place: '@strict' },
-    now: [...ownConditions(right), ...mayChange(own)],
-    before: never,
-    stated: hasFunctions || hasPictures ? noneStated : allStated,
-    reason: `without it, functions and triggers have all rights${pictures} and people can store undeclared properties`,
+    remedy: 'restore its former computation, or remove includeHidden and narrow its rule',
   };
 }
 
@@ -244,7 +237,8 @@ function deleting({ former: { declarations }, own, record }: SchemaChange, type:
     return null;
   const was = declarations.associations.get(type);
   if (now.onDelete === was?.onDelete && appliesAlike(was, now)) return null;
-  const common = { now: atTarget(mayDelete(own, now.toType)), before: never, stated: allStated };
+  const remedy = `give ${right.place} onDelete: ${was?.onDelete ?? 'DETACH'} again`;
+  const common = { now: atTarget(mayDelete(own, now.toType)), before: never, stated: allStated, remedy };
   if (now.onDelete === undefined && was?.onDelete === 'RESTRICT')
     return { ...common, at: { ...right, right: 'release' }, reason: `${right.place} no longer restricts that` };
   if (now.onDelete !== 'CASCADE') return null;

@@ -5,7 +5,7 @@
  */
 import { typesIn } from '../declarations.ts';
 import { isDerivedName } from '../derived-names.ts';
-import { defaultName, type StoredSchema } from '../stored-schema.ts';
+import type { StoredSchema } from '../stored-schema.ts';
 import type { RuleInput } from './rule-inputs.ts';
 
 export function unrecordedInputs({ associations, defaults }: Pick<StoredSchema, 'associations' | 'defaults'>) {
@@ -22,7 +22,7 @@ export function unrecordedInputs({ associations, defaults }: Pick<StoredSchema, 
   const isNew = (input: RuleInput): boolean => {
     const { type } = input;
     if (input.property !== null)
-      return input.defaultValue !== null && !defaults.has(defaultName({ kind: 'entity', type }, input.property));
+      return input.defaultValue !== null && !defaults.has(`entity ${type}.${input.property}`);
     // An upgrade may bring a built-in association with `onDelete`. Those have stated names.
     return !associations.has(input.association) && (input.onDelete === null || isDerivedName(input.association));
   };

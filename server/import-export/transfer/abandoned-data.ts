@@ -143,7 +143,7 @@ class Places {
   #isAbandoned(type: string): boolean {
     const { abandoned, types } = this.#schema;
     if (this.#types.has(type) || types.some((each) => each.type === type)) return false;
-    return abandoned.some((data) => data.startsWith(`${type}.`));
+    return abandoned.some((data) => data === type || data.startsWith(`${type}.`));
   }
 
   #entriesOf({ from, to, type }: AssociationRecord): readonly Entry[] {

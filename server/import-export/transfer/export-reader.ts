@@ -74,23 +74,19 @@ export class ExportReader implements GraphPages<ReadEdge> {
     this.client = retryingClient(urls, timeoutMs);
   }
 
-  /**
-   * Sets `index` so that it includes everything that was acknowledged to any client before. `asStored`: all properties are then read by the
-   * names under which they are stored. Otherwise only those of undeclared types are.
-   */
-  async begin({ asStored = false } = {}): Promise<{ readonly cluster: string }> {
+  /** Sets `index` so that it includes everything that was acknowledged to any client before. */
+  async begin(): Promise<{ readonly cluster: string }> {
     this.types = await askForDeclaredTypes(this.client);
     const data = await this.client.query<{ cluster: { id: string } }>(
       `query Begin @read(consistency: LINEARIZABLE) { cluster { id } ${anyRead(this.types)} }`,
     );
-    const fields = `type fromType inverse isList declaredAs ${asStored ? 'isUsed' : ''}`;
-    const document = `query Stored { ${rawField} { entityTypes associationTypes { ${fields} } } }`;
+    const document = `query Stored { ${rawField} { entityTypes associationTypes { type fromType inverse isList declaredAs } } }`;
     this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
     const { entityTypes, associationTypes } = this.#stored;
     const declared = new Set(this.types.map(storedTypeOf));
-    const raw = associationTypes.filter(({ declaredAs }) => asStored || declaredAs === null);
+    const raw = associationTypes.filter(({ declaredAs }) => declaredAs === null);
     this.#raw = {
-      entities: new Set(entityTypes.filter((type) => asStored || !declared.has(type))),
+      entities: new Set(entityTypes.filter((type) => !declared.has(type))),
       associations: new Set(raw.map(({ type }) => type)),
     };
     return { cluster: data.cluster.id };
@@ -130,24 +126,10 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return outlineOf(entityTypes, claims);
   }
 
-  /** The stored names of the association types that have associations, or may have some. */
-  get usedAssociations(): readonly string[] {
-    return this.#stored.associationTypes.filter(({ isUsed = true }) => isUsed).map(({ type }) => type);
-  }
-
   get undeclaredAssociations(): readonly string[] {
     return [
       ...new Set(this.#stored.associationTypes.flatMap(({ type, declaredAs }) => (declaredAs === null ? type : []))),
     ];
-  }
-
-  /** Each association type once, with all entity types at which it starts. */
-  get recordedAssociations() {
-    const all = this.#stored.associationTypes;
-    return [...new Map(all.map((each) => [each.type, each])).values()].map(({ type, inverse, isList }) => {
-      const fromTypes = all.filter((each) => each.type === type).map(({ fromType }) => fromType);
-      return { type, fromTypes, inverse, isList };
-    });
   }
 
   /** The name of an association type in the schema of the nodes; the stored one if it is not declared. */

@@ -1,4 +1,4 @@
-/** Reads a whole graph page by page, for an export or a comparison with a schema. */
+/** Reads a whole graph page by page, for an export. */
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 
 export interface Page<Item> {
@@ -26,7 +26,7 @@ export interface ListPosition extends AssociationOutline {
   readonly after: string | null;
 }
 
-/** Reads a graph page by page, from its database or through the API of its nodes. */
+/** Reads a graph page by page, through the API of its nodes. */
 export interface GraphPages<Edge extends StoredEdge = StoredEdge> {
   entities(type: string, after: string | null): Promise<Page<StoredEntity>>;
   /** A page of each of these lists, of which there may be `listsPerRequest`. */

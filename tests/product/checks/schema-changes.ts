@@ -1,6 +1,7 @@
 /** Judges what `check` says of a change of the schema by all rights that the model has before and after it. */
 import { ok } from 'node:assert/strict';
-import { refuses, type SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
+import { refuses } from '#server/graph/schema-change/findings.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import type { Intent } from '../draw/draw-versions.ts';
 import { allRights, gainsOf, type Gain, type Rights } from '../model/all-rights.ts';

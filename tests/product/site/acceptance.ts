@@ -1,7 +1,7 @@
 /** Accepts a refused change of the schema as its author would: with the lines that the refusal advises. */
-import { compareSchema } from '#server/checks/comparison/compare-schema.ts';
-import type { SchemaFinding } from '#server/checks/comparison/schema-finding.ts';
-import { withDatabase } from '#server/checks/comparison/stored-graph.ts';
+import { compareSchema } from '#server/checks/changes/compare-schema.ts';
+import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { App } from '../model/app.ts';
 import type { Adoption } from '../model/versions.ts';

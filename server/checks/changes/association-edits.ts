@@ -1,14 +1,13 @@
 /** The edits by which a field may come to show the associations of a stored type. */
 import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import { inverseName, isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
-import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
+import type { SchemaRecord } from '#server/graph/stored-schema.ts';
 import { associationTypeName, entityTypeName } from '#server/graph/schema-names.ts';
 import { wasEdit, type NameEdit } from '../advice/edits.ts';
-import type { StoredAssociationType } from './stored-graph.ts';
 
-export interface Proposal {
+interface Proposal {
   readonly declared: AssociationDeclaration;
-  readonly stored: Omit<StoredAssociationType, 'isList'>;
+  readonly stored: { readonly type: string; readonly fromTypes: readonly string[]; readonly inverse: string | null };
 }
 
 /** Alternatives, the shortest first. None of them is verified yet. */
@@ -50,7 +49,7 @@ function joinsSeveral({ declared, stored }: Proposal, { associations }: Declarat
 }
 
 /** Such as `Note.author`. */
-export function placeOf({ type, fromType, field }: AssociationDeclaration, declarations: Declarations): string {
+function placeOf({ type, fromType, field }: AssociationDeclaration, declarations: Declarations): string {
   const name = associationTypeName(declarations, type);
   return name.endsWith(`.${field}`) ? name : `${entityTypeName(declarations, fromType)}.${field}`;
 }

@@ -2,13 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { possibleLosses } from '#server/graph/schema-change/losses.ts';
-import {
-  emptyStoredSchema,
-  recordDefaults,
-  recordRuleInputs,
-  recordTypes,
-  type StoredSchema,
-} from '#server/graph/stored-schema.ts';
+import { emptyStoredSchema, recordRuleInputs, recordTypes, type StoredSchema } from '#server/graph/stored-schema.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
 function schemaWith(flag: string, list: string): Declarations {
@@ -22,11 +16,14 @@ const suspected = (own: Declarations, record: StoredSchema) =>
   new Set(possibleLosses(own, record).map(({ name }) => name));
 
 test('a record of 0.7.0 shows a renaming, unless that release has run it already', () => {
-  const run = (record: StoredSchema, own: Declarations) => recordDefaults(recordTypes(record, own), own);
-  const record = run(emptyStoredSchema, before);
+  const run = (record: StoredSchema, own: Declarations, flag: string): StoredSchema => ({
+    ...recordTypes(record, own),
+    defaults: new Map([...record.defaults, [`entity Person.${flag}`, false]]),
+  });
+  const record = run(emptyStoredSchema, before, 'isShy');
   expect(suspected(before, record)).toEqual(new Set());
   expect(suspected(after, record)).toEqual(new Set(['Person.blocked', 'Person.isShy']));
-  expect(suspected(after, run(record, after))).toEqual(new Set());
+  expect(suspected(after, run(record, after, 'isCoy'))).toEqual(new Set());
   expect(suspected(after, emptyStoredSchema)).toEqual(new Set());
 });
 

@@ -1,10 +1,10 @@
 /** Tries the edits that keep stored data on a copy of the schema. `check` advises only those that work there. */
-import { Kind, type DefinitionNode, type FieldDefinitionNode } from 'graphql';
+import type { DefinitionNode, FieldDefinitionNode } from 'graphql';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { namedType } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { opensNothing } from '#server/graph/schema-change/compare-rights.ts';
-import type { SchemaRecord } from '#server/graph/schema-change/losses.ts';
+import type { SchemaRecord } from '#server/graph/stored-schema.ts';
 import { boundedTrials, hasFields, namesText, type NameEdit } from '../advice/edits.ts';
 
 /** After this many trials, findings come without an edit. */
@@ -36,11 +36,6 @@ export class SchemaCopy {
       return `${this.#inherited(edit).length > 0 ? `repeat the field in ${type} with` : 'give it'} ${namesText(edit)}`;
     });
     return parts.join(', and ');
-  }
-
-  /** Whether the object type is one of the app, and not built in. */
-  defines(type: string): boolean {
-    return this.#definitions().some((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION && each.name.value === type);
   }
 
   /** The field as the app has written it. Its owner is the type, or one of its interfaces. */
