@@ -17,5 +17,12 @@ export const sessionFields = 'token expiresAt renewal name person { id }';
 export const renewSessionMutation = `mutation ($renewal: String!) { renewSession(renewal: $renewal) { ${sessionFields} } }`;
 export const signInMutation = `mutation ($name: String!, $password: String!) { signIn(name: $name, password: $password) { ${sessionFields} } }`;
 export const changePasswordMutation = `mutation ($password: String!, $next: String!) { changePassword(password: $password, next: $next) { ${sessionFields} } }`;
+export const signOutMutation = 'mutation ($renewal: String!) { signOut(renewal: $renewal) }';
 
-export const clientDocuments = [nodesQuery, renewSessionMutation, signInMutation, changePasswordMutation];
+export const clientDocuments = [
+  nodesQuery,
+  renewSessionMutation,
+  signInMutation,
+  signOutMutation,
+  changePasswordMutation,
+];

@@ -64,7 +64,7 @@ test.each(['bob', 'visitor'])('becoming %s while the storage is read wins, and e
   const { graph, node } = await clientWith(storage, { replies: [{ body: { data: { signIn: bob } } }, done] });
   const waiting = graph.ask({ query: 'mutation { ofAda }' });
   if (who === 'bob') await graph.signIn('bob', 'secret');
-  else graph.signOut();
+  else void graph.signOut();
   expect((await waiting).errors?.[0]?.extensions.code).toBe('UNAUTHENTICATED');
   reading.resolve(ofAda);
   await graph.mutate('mutation { later }');

@@ -1,4 +1,10 @@
-import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
+import {
+  changePasswordMutation,
+  nodesQuery,
+  renewSessionMutation,
+  signInMutation,
+  signOutMutation,
+} from '#schema/client-documents.ts';
 import { confirmEmailMutation } from '#schema/link-documents.ts';
 import { throwIfAborted, unlessAborted } from './abort.ts';
 import type { RequestOptions } from './attempt.ts';
@@ -150,9 +156,11 @@ export class Client implements Operations {
     });
   }
 
-  /** Forgets the session on this device. The client goes on as a visitor. */
-  signOut(): void {
-    this.#sessions.end();
+  /** Forgets the session on this device at once, and has the cluster revoke its tokens. Never rejects, so it need not be awaited. */
+  async signOut(): Promise<void> {
+    const renewal = this.#sessions.end()?.renewal;
+    const revocation = { query: signOutMutation, variables: { renewal }, keepalive: true };
+    if (renewal) await this.#send(revocation, { token: null, isAnyState: true }).catch(() => undefined);
   }
 
   readonly query: Answer = async (document: AnyDocument, variables?: object, signal?: AbortSignal) =>

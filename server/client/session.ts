@@ -78,9 +78,12 @@ export class SessionKeeper {
     this.token(true).catch(() => undefined);
   }
 
-  end(): void {
+  /** Returns the session that it has forgotten. */
+  end(): Session | null {
+    const session = this.#load();
     this.#signOuts++;
     this.#keep(null);
+    return session;
   }
 
   /** The storage itself, or a copy of it if it answers with promises. */

@@ -302,7 +302,7 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   await areReady(urls, ['types that have stored data: Pin']);
   await run(status.replace('instaface status', 'instaface purge Pin --yes'));
   await areReady(urls, []);
-  ada.signOut();
+  void ada.signOut();
   // One node begins the attempt, and another one takes the answer.
   const answer = await visitProvider(connect(urls.slice(2), { patienceMs: stepMsMax }));
   await ada.signInWith(`mutation { signInWithOpenId(${answer}) { ${sessionFields} } }`);
@@ -406,7 +406,7 @@ async function resetPassword(ada: Client, { local, run }: App): Promise<void> {
   };
   await ada.mutate(`mutation { requestEmailConfirmation(email: "ada@example.org", password: "${password}") }`);
   await ada.mutate(`mutation { confirmEmail(code: "${await codeFor('confirm-email')}") }`);
-  ada.signOut();
+  void ada.signOut();
   await ada.mutate('mutation { requestPasswordReset(name: "ada") }');
   const code = await codeFor('reset-password');
   await ada.signInWith(`mutation { resetPassword(code: "${code}", password: "${nextPassword}") { ${sessionFields} } }`);

@@ -29,8 +29,10 @@ test('a live query follows who is signed in, also across a new password', async 
   await shows(asAda);
   await client.changePassword(password, 'another long phrase');
   expect(await client.query(me)).toEqual(asAda);
-  client.signOut();
+  const renew = `mutation { renewSession(renewal: "${client.session?.renewal}") { name } }`;
+  await client.signOut();
   await shows({ me: null });
+  await expect(client.mutate(renew)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
 });
 
 test('clients with the same storage share the session, and renew a refused token', async () => {
@@ -45,7 +47,7 @@ test('clients with the same storage share the session, and renew a refused token
   text = JSON.stringify({ ...(await first.signIn('ada', password)), token: 'refused' });
   const second = open({ storage });
   expect(await second.query(me)).toEqual(asAda);
-  second.signOut();
+  void second.signOut();
   expect([await first.query(me), text]).toEqual([{ me: null }, null]);
 });
 
@@ -68,7 +70,7 @@ test('a session works at a node that accepts only trusted documents', async () =
   await client.signInWith(signUp);
   // This renews the session first.
   await client.changePassword(password, 'another long phrase');
-  client.signOut();
+  void client.signOut();
   await client.signIn('ada', 'another long phrase');
   expect(await client.query(me)).toEqual(asAda);
   await expect(client.query('{ myAccountHasPassword }')).rejects.toMatchObject({ code: 'FORBIDDEN' });
@@ -81,7 +83,7 @@ test('the client of a person never takes the token of commands', async () => {
   const storage = { getItem: () => null, setItem: () => undefined, removeItem: () => undefined };
   const [mistyped, signedOut] = [open(), open()];
   await expect(mistyped.signIn('ada', 'a wrong one')).rejects.toThrow('wrong');
-  signedOut.signOut();
+  await signedOut.signOut();
   for (const client of [open({ storage }), open({ token: null }), open(), mistyped, signedOut])
     expect(await client.token()).toBeNull();
 });

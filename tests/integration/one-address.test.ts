@@ -15,8 +15,8 @@ import { operatorToken } from '#server/modules/accounts/accounts.ts';
 const secret = 'the secret of the clusters of this test';
 const password = 'a long enough phrase';
 const schemaWith = (subject: string, fields: string) => `extend schema @strict
-  type Person @entity(key: "email", plural: "people") @subject${subject} @access(read: ["self"], write: ["self"]) {
-    email: String! @index
+  type Person @entity(key: "email", plural: "people") @subject${subject} @access(read: ["everybody"], write: ["self"]) {
+    email: String! @index @access(read: ["self"])
     ${fields}
     notes: [Note!]! @association(of: "author")
   }

@@ -179,11 +179,7 @@ describePage('docs/backups.md', (page) => {
     );
     const people = '{ users { nodes { id handle createdAt } } }';
     const before = await machine.data<{ users: { nodes: { id: string }[] } }>(people, {}, signUp);
-    await machine.data(
-      `mutation { deleteUser(input: { id: "${before.users.nodes[0]?.id}" }) { deletedId } }`,
-      {},
-      signUp,
-    );
+    await machine.data(`mutation { deleteAccount(${password}) }`, {}, signUp);
 
     const line = /^(\d+) {2}\S+Z {2}.*deleted User \(1\)\n$/;
     expect(page.take('deleted User')).toMatch(line);

@@ -113,7 +113,7 @@ export class Run {
       const { tag, token } = session;
       if (this.hasEnded(session))
         return { actor: { handle: null }, token, isRefused: true, refusal: 'UNAUTHENTICATED' };
-      return { actor: { handle: String(this.graph.entities.get(tag)?.values['handle']) }, token };
+      return { actor: { handle: String(this.graph.entities.get(tag)?.values['handle']), hasSession: true }, token };
     };
   }
 

@@ -90,7 +90,7 @@ const DELETE = `mutation ($password: String, $passkey: JSON, $attempt: String, $
 export async function deleteAccount(variables: Record<string, unknown>): Promise<void> {
   await graph.mutate(DELETE, variables);
   closeAccountDialog();
-  graph.signOut();
+  void graph.signOut();
 }
 
 const CHANGE_EMAIL = `mutation ($email: String!, $password: String, $attempt: String, $answer: String) {

@@ -18,7 +18,7 @@ export function OwnAccount(): ReactNode {
   const name = usePerson(me)?.name ?? graph.session?.name;
   const signOutEverywhere = async (): Promise<void> => {
     const { errors } = await graph.ask({ query: 'mutation { signOutEverywhere }' });
-    if (errors === undefined) graph.signOut();
+    if (errors === undefined) void graph.signOut();
   };
   return (
     <>
@@ -41,7 +41,7 @@ export function OwnAccount(): ReactNode {
       )}
       {offered.length > 0 && <ProviderForms offered={offered} />}
       <p className="buttons">
-        <button type="button" className="button" onClick={() => graph.signOut()}>
+        <button type="button" className="button" onClick={() => void graph.signOut()}>
           Sign out
         </button>
         <button type="button" className="button" onClick={() => void signOutEverywhere()}>

@@ -58,7 +58,7 @@ function AccountSignIn(): ReactNode {
     return (
       <>
         <Problem text={`${session.name} is not an operator.`} />
-        {button('Sign out', () => graph.signOut())}
+        {button('Sign out', () => void graph.signOut())}
       </>
     );
   if (purpose === 'open-id' || purpose === 'sign-up')

@@ -12,7 +12,7 @@ export interface Identity {
   readonly name: string;
   /** The owner of its idempotency keys, who stays the same when a token is renewed. Null: unknown; all such clients share their keys. */
   readonly owner: string | null;
-  /** Its identity in the rules of the schema: the subject of its JSON Web Token, the name of its fixed token, or the present name of the person who has signed in. Null: it has none. */
+  /** Its identity in the rules of the schema: the subject of its JSON Web Token, the name of its fixed token, or the present name of the person who has signed in. Null: it has none, or must first confirm that name. */
   readonly subject: string | null;
   /** Only for people who have signed in. */
   readonly session?: Session;

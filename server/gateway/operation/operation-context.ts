@@ -159,8 +159,8 @@ export class OperationContext {
   }
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */
-  readAs({ name, person }: { readonly name: string; readonly person: EntityId }): void {
-    this.#actor = { subject: name, person, cacheScope: '' };
+  readAs(person: Pick<Actor, 'person' | 'subject'>): void {
+    this.#actor = { ...person, cacheScope: '' };
     this.reader = this.#seenBy(this.#actor);
   }
 
@@ -325,7 +325,7 @@ export class OperationContext {
   }
 
   /** Who has sent the operation. That stays the same for a live query, which so needs no polling. */
-  get client(): Pick<Actor, 'person' | 'subject'> {
+  get client(): Omit<Actor, 'cacheScope'> {
     const { session, subject = null } = this.#options.request;
     this.#options.reader.limitReuse(reuses.ofCaller);
     return this.#actor ?? { subject, ...(session && { person: session.person }) };

@@ -11,6 +11,8 @@ export interface Actor {
   readonly subject: string | null;
   /** For a person who has signed in: their entity. It counts instead of the subject, which can pass to somebody else. */
   readonly person?: EntityId;
+  /** In place of `person`, while their name is an unconfirmed email address. Rules treat the client as a visitor. */
+  readonly unconfirmed?: EntityId;
   /** Clients with the same text and role get the same answers. Empty: everybody may read everything. */
   readonly cacheScope: string;
 }
@@ -33,6 +35,8 @@ export class Actors {
   }): Actor | undefined {
     const { role, session, subject: named } = client;
     if (this.#rules === undefined || role === 'operate') return undefined;
+    if (session !== undefined && named === null)
+      return { subject: null, unconfirmed: session.person, cacheScope: this.#hidesAny ? `?${session.person}` : '' };
     if (session !== undefined)
       return { subject: named, person: session.person, cacheScope: this.#hidesAny ? `#${session.person}` : '' };
     const subject = this.#rules.subject === null ? null : named;

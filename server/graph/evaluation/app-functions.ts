@@ -23,6 +23,7 @@ import { KeysMissing, type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 import type { WantedChanges } from './wanted-changes.ts';
+import { refuseOwnDeletion } from './own-deletion.ts';
 
 /** What the function of a mutation has returned: entities, or any other value as JSON. */
 export type Returned = readonly EntityId[] | string;
@@ -240,6 +241,7 @@ export class CalledFunctions {
       draft.refuseTooMany();
     }
     if (authorization) blamingLongChains(scope, () => authorization.authorizeAfter(results));
+    if (authorization) refuseOwnDeletion(draft, this.#options.command);
     // Only the effects of this step: following all effects for each read would take quadratic time.
     if (this.#followsComputed) followComputed(draft, context.draft.view);
     return results;

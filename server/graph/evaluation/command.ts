@@ -182,6 +182,11 @@ export interface Session {
   readonly number: number;
   /** The name of the person when the token was issued. It may be that of another person by now. */
   readonly name: string;
+  /**
+   * The sign-in from which its token stems, as a time in microseconds. Renewals keep it, and `signOut` ends it. It is absent
+   * if a node has made the session for one command, after it has checked a password, a code or another proof.
+   */
+  readonly device?: number | undefined;
   /** Set if a mailed link has begun the session: when it was used, and the key of its email address. */
   readonly link?: { readonly usedAtMs: number; readonly emailKey: string } | undefined;
 }

@@ -21,6 +21,7 @@ import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import { purgeProperty } from './evaluate-purge.ts';
 import { inOperation } from './operation-prefix.ts';
+import { refuseOwnDeletion } from './own-deletion.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 import { bindsFunctions, CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
@@ -118,6 +119,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     refuseIncomplete(draft, command, results);
     if (!alone || isCall(command)) undoDoomedWrites(draft, view);
     if (authorization) blamingLongChains(context, () => authorization.authorizeAfter(results));
+    if (authorization) refuseOwnDeletion(draft, command);
     refuseDuplicates(context, command, view);
     refuseLongChains(context);
     // `undelete` restores entities with their times, and their associations in later commits.

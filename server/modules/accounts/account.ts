@@ -30,7 +30,13 @@ export type Account = StoredIdentities & {
   readonly pendingEmail?: string | null;
   /** A name that an operator has removed as the email address. It gets no reset until it is confirmed again. */
   readonly removedEmail?: string | null;
+  /** The name under which an operator has set the password, and so has vouched for whoever knows it. */
+  readonly vouchedName?: string;
   readonly codes?: readonly StoredCode[];
+  /** The devices that have signed out, while their tokens may still be valid. */
+  readonly signOuts?: readonly SignOut[];
+  /** All devices up to this one count as signed out, since `signOuts` had no room for it. */
+  readonly signedOutUpTo?: number;
   /**
    * The idempotency keys of the person belong to their id. For stored data of 0.2.1: with such an account they belong to its name, until that changes. So
    * a retry across the upgrade is recognised.
@@ -49,11 +55,16 @@ export type Passkey = {
 
 export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
 
+type SignOut = { readonly device: number; readonly untilMs: number };
+
 /** What is left out stays as it is. */
 export type AccountChange = CodeChange &
   IdentityChange & {
     readonly email?: string | null;
     readonly removedEmail?: string | null;
+    readonly vouchedName?: string;
+    /** The sessions of this device end. */
+    readonly signedOutDevice?: number;
     /** The new email address also becomes the name of the account. */
     readonly renames?: boolean;
     readonly password?: string;
@@ -73,6 +84,9 @@ export const noPassword = '!';
 
 export const passkeysMax = 10;
 const challengesMax = 8;
+const signOutsMax = 100;
+/** How long a person stays signed in without opening the page. */
+export const renewalSeconds = 30 * 24 * 3_600;
 
 /** The account of a person. Null if there is no such person, they are being deleted, or they have no account. */
 export function accountOf(person: Entity | null): Account | null {
@@ -82,8 +96,15 @@ export function accountOf(person: Entity | null): Account | null {
     : null;
 }
 
-export function isCurrentSession({ number }: Session, person: Entity | null, subject: SubjectProperty): boolean {
-  return person?.type === subject.type && accountOf(person)?.session === number;
+export function isCurrentSession(
+  { device, number }: Session,
+  person: Entity | null,
+  subject: SubjectProperty,
+): boolean {
+  const account = person?.type === subject.type ? accountOf(person) : null;
+  if (account?.session !== number) return false;
+  const { signedOutUpTo = -1, signOuts } = account;
+  return device === undefined || (device > signedOutUpTo && !signOuts?.some((each) => each.device === device));
 }
 
 export function sessionEnded(): GraphError {
@@ -102,12 +123,25 @@ export function changedAccount(present: Account | null, change: AccountChange, n
     session: change.session === undefined ? session : Math.max(session + 1, change.session),
     passkeys: changedPasskeys(passkeys, change),
     ...(challenge && { challenges: withChallenge(challenges, challenge) }),
+    ...(change.vouchedName !== undefined && { vouchedName: change.vouchedName }),
+    ...(change.signedOutDevice !== undefined && withSignOut(present, change.signedOutDevice, nowMs)),
     ...changedIdentities(present, change),
     ...changedEmails(present, change),
     ...((present?.codes ?? change.newCode ?? change.usedCode) !== undefined && {
       codes: changedCodes(present ?? { session }, change, nowMs),
     }),
   };
+}
+
+/** Beyond the limit, the device that has signed in first drops out of the list. All that have signed in before it are signed out then. */
+function withSignOut(present: Account | null, device: number, nowMs: number): Partial<Account> {
+  const { signedOutUpTo = -1, signOuts = [] } = present ?? {};
+  const all = [
+    ...signOuts.filter(({ untilMs }) => untilMs > nowMs),
+    { device, untilMs: nowMs + renewalSeconds * 1_000 },
+  ];
+  const dropped = all.sort((one, other) => one.device - other.device).at(-signOutsMax - 1)?.device ?? -1;
+  return { signOuts: all.slice(-signOutsMax), signedOutUpTo: Math.max(signedOutUpTo, dropped) };
 }
 
 function changedEmails(present: Account | null, { email, newCode, removedEmail }: AccountChange): Partial<Account> {

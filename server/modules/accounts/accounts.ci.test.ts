@@ -86,11 +86,11 @@ test.each([
   ['Strauß', 'STRAUSS'],
   ['E\u0301mile', 'émile'],
 ])('beside %s nobody signs up as %s, and both sign the first one in', async (first, second) => {
-  const { begin, codeOf, data, signUp: join } = await serveWithAccounts();
+  const { begin, codeOf, data, signUp: join, operator } = await serveWithAccounts();
   const person = await join(first);
   expect(await codeOf(signUp(second))).toBe('CONFLICT');
   expect([(await begin(signIn(first))).id, (await begin(signIn(second))).id]).toEqual([person.id, person.id]);
-  await data(`mutation { deleteUser(input: { id: "${person.id}" }) { deletedId } }`, person);
+  await data(`mutation { deleteUser(input: { id: "${person.id}" }) { deletedId } }`, operator);
   expect(await codeOf(signUp(second))).toBe('done');
 });
 

@@ -14,7 +14,7 @@ import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
-import { changeOfEmail, checkedEmail, emailsOf, firstEmail, type StatedEmail } from './emails.ts';
+import { changeOfEmail, checkedEmail, emailsOf, firstEmail, mustConfirm, type StatedEmail } from './emails.ts';
 import { hasIdentity, identitiesOf, type Identity } from './identities.ts';
 import { plainPageRoute } from './link-pages.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
@@ -154,9 +154,19 @@ export class Accounts implements ModuleService {
       // The client may have sent this before, and lost the answer. It gets a session only if it has the password.
       const find = async () => [await this.#people.named(name)];
       const known = await this.#verify(caller, { name, password, find }).catch(() => null);
-      if (known === null) throw error;
-      return this.sessions.begin(this.sessions.of(known));
+      if (known !== null) return this.sessions.begin(this.sessions.of(known));
+      if (error.code === 'CONFLICT') await this.#offerTakeover(caller, name);
+      throw error;
     }
+  }
+
+  /** If somebody has signed up with this email address and not confirmed it, its owner gets a link to a reset. Throws CONFLICT then. */
+  async #offerTakeover(caller: Caller, name: string): Promise<void> {
+    const { subject, subjectField: field } = this.#options;
+    if (!subject.isEmail || !mustConfirm(await this.#people.named(name, { isAnyCase: true }), subject)) return;
+    await this.links.requestReset(caller, name);
+    const message = `${name} has an account that nobody has confirmed: if the address is yours, open the link that was mailed to it`;
+    throw new GraphError('CONFLICT', message, { field, reason: 'EMAIL_UNCONFIRMED' });
   }
 
   /** `name`: that of the account, or its confirmed email address. */
@@ -204,6 +214,12 @@ export class Accounts implements ModuleService {
 
   throwUnlessDone(caller: Caller, error: unknown): Promise<void> {
     return this.#writer.throwUnlessDone(caller, error);
+  }
+
+  /** Ends the token and the renewal of one device. */
+  async signOut(caller: Caller, renewal: string): Promise<void> {
+    const session = await this.sessions.ofRenewal(renewal);
+    await this.#writer.commit({ ...caller, session }, session.person, { signedOutDevice: session.device });
   }
 
   async signOutEverywhere(caller: Caller): Promise<void> {
@@ -279,6 +295,7 @@ export class Accounts implements ModuleService {
         password: await hashPassword(caller, password),
         removesPasskeys: true,
         identity: null,
+        ...(subject.isEmail && { vouchedName: name }),
       }),
       ...((email ?? password) !== null && ofEmail),
       ...(operates !== null && { operates }),

@@ -111,11 +111,9 @@ test('a handle that looks like an address neither wins over it nor passes for it
 });
 
 test('where names are addresses, confirming another one renames the account', async () => {
-  const { codeOf, codeTo, confirmed, data, signUp, signUpText, tried } = await serve('email');
+  const { codeOf, codeTo, confirmed, data, signUpText, tried } = await serve('email');
   expect(await tried(signUpText('chair@example.org', 'eve@example.net'))).toBe('BAD_INPUT');
-  const eve = await signUp('chair@example.org');
-  codeTo('chair@example.org');
-  expect(await codeOf(note, eve)).toBe('FORBIDDEN');
+  const eve = await confirmed('chair@example.org');
   await data(change('eve@example.net'), eve);
   await data(confirm(codeTo('eve@example.net')), eve);
   expect(await data('{ me { email } myEmail }', eve)).toEqual({
@@ -138,8 +136,8 @@ test('a reset gives the owner the account that has taken their address, and ends
   // Signing out does not end the owner's code.
   await data('mutation { signOutEverywhere }', await begin(signIn('chair@example.org')));
   const eve = await begin(signIn('chair@example.org'));
-  await data(change('eve@example.net'), eve);
-  const pending = codeTo('eve@example.net');
+  await data(change('chair@example.org'), eve);
+  const pending = codeTo('chair@example.org');
   const options = await data(`mutation { it: passkeyOptions(site: "shop.example", password: "${password}") }`, eve);
   const made = {
     challenge: textAt(options, 'it', 'challenge'),

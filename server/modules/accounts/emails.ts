@@ -31,6 +31,26 @@ export function emailsOf(person: Entity | null, subject: SubjectProperty): Email
   return { confirmed, pending: requested ?? pendingName, claimable: account.operates ? null : pendingName };
 }
 
+/**
+ * Whether the name of the account is an email address for which nobody has vouched. Anybody may have typed it, while the app
+ * takes the person for the owner of that mailbox. So the sessions of the account act as nobody.
+ */
+export function mustConfirm(person: Entity | null, subject: SubjectProperty): boolean {
+  if (!subject.isEmail || confirmedEmail(person, subject) !== null) return false;
+  const { claimable } = emailsOf(person, subject);
+  return claimable !== null && !isSameEmail(accountOf(person)?.vouchedName, claimable);
+}
+
+export function unconfirmedEmail(): GraphError {
+  const message = 'confirm your email address first: open the link that was mailed to it';
+  return new GraphError('FORBIDDEN', message, { reason: 'EMAIL_UNCONFIRMED' });
+}
+
+/** Throws FORBIDDEN if an unconfirmed account would get another name. Its holder would take along what was meant for the present one. */
+export function refuseLeavingUnconfirmed(person: Entity, email: string, subject: SubjectProperty): void {
+  if (mustConfirm(person, subject) && !isSameEmail(nameOfPerson(person, subject), email)) throw unconfirmedEmail();
+}
+
 /** Where names are email addresses, that of a person who has no account yet. Whoever reads its mail may begin one. */
 export function invitedEmail(person: Entity | null, subject: SubjectProperty): string | null {
   if (!subject.isEmail || person?.deletingKey !== null || accountOf(person) !== null) return null;

@@ -14,6 +14,7 @@ import {
   type AccountChange,
 } from './account.ts';
 import { currentAccount, emailKey, emailKeys, emails, emailsOf, hasConfirmed, invitedEmail } from './emails.ts';
+import { mustConfirm, unconfirmedEmail } from './emails.ts';
 import { hasIdentity, identitiesOf, identityKeys } from './identities.ts';
 import { wrongCode } from './one-time-codes.ts';
 import { isSameEmail } from '#server/graph/email.ts';
@@ -62,8 +63,8 @@ function checkPeople(ids: readonly unknown[], { rules }: Declarations): void {
 }
 
 /**
- * The command with the name that its person has now as its actor. Throws UNAUTHENTICATED if its session has ended. That is no outcome for the log, so the
- * client can send the command again under the same key, with a new token.
+ * The command with the name that its person has now as its actor. Throws UNAUTHENTICATED if its session has ended, and FORBIDDEN
+ * while the person must confirm their name. That is no outcome for the log, so the client can send the command again under the same key.
  */
 export function inSession(command: Command, view: GraphView, { rules }: Declarations): Command {
   const { actor, session } = command;
@@ -76,6 +77,7 @@ export function inSession(command: Command, view: GraphView, { rules }: Declarat
   const person = known(view.entity(session.person), { kind: 'entity', id: session.person });
   if (subject === null || !isCurrentSession(session, person, subject)) throw sessionEnded();
   if (actor === undefined) return command;
+  if (mustConfirm(person, subject)) throw unconfirmedEmail();
   const name = nameOfPerson(person, subject);
   const strict = {
     entity: (id) => known(view.entity(id), { kind: 'entity', id }),

@@ -121,7 +121,7 @@ test('a person who is brought back has their password, but neither their session
   const rows = JSON.stringify({ entities: [service.state.graph.entity(decodeGlobalId(ada.id).id)], associations: [] });
   const undelete = () =>
     data('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
-  await data(`mutation { deleteUser(input: { id: "${ada.id}" }) { __typename } }`, ada);
+  await data(`mutation { deleteUser(input: { id: "${ada.id}" }) { __typename } }`, operator);
   await undelete();
   expect(await codeOf('{ myEmail }', ada)).toBe('UNAUTHENTICATED');
   expect(await codeOf(`mutation { renewSession(renewal: "${ada.renewal}") { name } }`)).toBe('UNAUTHENTICATED');

@@ -9,7 +9,7 @@ import { nameOfPerson } from '#server/graph/person-names.ts';
 import { accountOf, noPassword, type AccountChange } from './account.ts';
 import type { AccountLimits } from './account-limits.ts';
 import type { AccountWriter, Caller } from './account-writer.ts';
-import { changeOfEmail, checkedEmail, currentAccount, emailsOf } from './emails.ts';
+import { changeOfEmail, checkedEmail, currentAccount, emailsOf, refuseLeavingUnconfirmed } from './emails.ts';
 import { linkWithCode, returnPage, type LinkPages } from './link-pages.ts';
 import { codeOf, findCode, hashOfCode, newSecret, personOfCode, type StoredCode } from './one-time-codes.ts';
 import type { People, PeopleOptions } from './people.ts';
@@ -50,6 +50,7 @@ export class MailedLinks {
 
   async requestConfirmation(caller: Caller, person: Entity, text: string): Promise<void> {
     const email = checkedEmail(text);
+    refuseLeavingUnconfirmed(person, email, this.#options.subject);
     this.#options.limits.countLink(caller.address);
     this.#options.limits.countRecipient({ address: caller.address, email });
     await this.#send(caller, person, { purpose: 'confirm-email', email, returnTo: this.#askingPage(caller) });
@@ -78,6 +79,7 @@ export class MailedLinks {
   async confirm(caller: Caller, person: Entity, code: string): Promise<void> {
     const { subject, writer } = this.#options;
     const { email, hash } = findCode(accountOf(person), code, 'confirm-email');
+    refuseLeavingUnconfirmed(person, email, subject);
     await writer.commit(caller, person.id, { usedCode: hash, ...changeOfEmail(person, email, subject) });
   }
 

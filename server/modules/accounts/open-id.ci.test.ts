@@ -30,7 +30,7 @@ async function serve() {
 }
 
 test('an identity has one account, and the same address does not lead to it', async () => {
-  const { begin, codeOf, data, newTicket, state, trip } = await serve();
+  const { begin, codeOf, data, newTicket, state, trip, operator } = await serve();
   const ticket = await newTicket();
   const ada = await begin(signUpAs('ada', ticket));
   expect(await data('{ myEmail }', ada)).toEqual({ myEmail: 'ada@example.org' });
@@ -42,7 +42,7 @@ test('an identity has one account, and the same address does not lead to it', as
   state.isVerified = false;
   const bob = await begin(signUpAs('bob', await newTicket()));
   expect(await data('{ myEmail }', bob)).toEqual({ myEmail: null });
-  await data(`mutation { deleteUser(input: { id: "${bob.id}" }) { __typename } }`, bob);
+  await data(`mutation { deleteUser(input: { id: "${bob.id}" }) { __typename } }`, operator);
   await begin(signUpAs('robert', await newTicket()));
 });
 

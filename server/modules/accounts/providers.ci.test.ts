@@ -75,7 +75,7 @@ test('a person without a password connects a second provider, and cannot remove 
 });
 
 test('the same subject and address at two issuers are two people, and a deletion frees both identities', async () => {
-  const { connect, data, first, join, signUp } = await serve();
+  const { connect, data, first, join, signUp, operator } = await serve();
   const [ada, twin] = [await join(first, 'ada'), await join('second', 'twin')];
   expect([await data('{ myEmail }', ada), await data('{ myEmail }', twin)]).toEqual([
     { myEmail: 'ada@example.org' },
@@ -83,7 +83,8 @@ test('the same subject and address at two issuers are two people, and a deletion
   ]);
   const bob = await signUp('bob');
   expect(await connect('second', bob, byPassword)).toBe('CONFLICT');
-  for (const who of [ada, twin]) await data(`mutation { deleteUser(input: { id: "${who.id}" }) { __typename } }`, who);
+  for (const who of [ada, twin])
+    await data(`mutation { deleteUser(input: { id: "${who.id}" }) { __typename } }`, operator);
   for (const provider of [first, 'second']) expect(await connect(provider, bob, byPassword)).toBe('done');
   await data(`mutation { deleteAccount(${byPassword}) }`, bob);
   await join(first, 'ada');

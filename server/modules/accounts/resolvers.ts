@@ -14,6 +14,7 @@ import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf } from './account.ts';
+import { mustConfirm } from './emails.ts';
 import { personNamed, personWithEmail } from './people.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Caller, Idempotency } from './account-writer.ts';
@@ -23,7 +24,6 @@ import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import type { LinkRequest } from './sign-in-links.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
-import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
 import type {
   FieldInfo,
   FieldResolvers,
@@ -82,6 +82,11 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       changePassword: accountMutation((accounts, caller, args: Password & { readonly next: string }) =>
         accounts.changePassword(caller, args),
       ),
+      signOut: forVisitors(
+        accountChange((accounts, caller, { renewal }: { readonly renewal: string }) =>
+          accounts.signOut(caller, renewal),
+        ),
+      ),
       signOutEverywhere: accountChange((accounts, caller) => accounts.signOutEverywhere(caller)),
       passkeyOptions: forVisitors(
         accountMutation((accounts, caller, { password = null, site }: PasskeySite) =>
@@ -99,10 +104,13 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       ),
     },
     AccountSession: {
-      person: (session: SignedIn, args, context, info) => {
-        context.readAs(session);
-        return payloadEntity('person')(session, args, context, info);
-      },
+      person: ({ name, person: id }: SignedIn, _args, context) =>
+        andThen(context.unfiltered.entity(id), (found) => {
+          const subject = context.declarations.rules?.subject;
+          const isNobody = found === null || !subject || mustConfirm(found, subject);
+          context.readAs(isNobody ? { subject: null } : { subject: name, person: id });
+          return context.reader.entity(id);
+        }),
     },
   });
   // An app may declare `me` and leave the answer to the accounts.
@@ -301,7 +309,7 @@ function callerOf({ request }: OperationContext): Caller {
 
 function personOf(context: OperationContext) {
   const { declarations, reader } = context;
-  const { person, subject } = context.client;
+  const { unconfirmed, person = unconfirmed, subject } = context.client;
   if (person !== undefined) return reader.entity(person);
   const property = declarations.rules?.subject ?? null;
   return subject === null || property === null ? null : entityByKey(context, property.space, subject);

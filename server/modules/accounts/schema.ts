@@ -182,6 +182,8 @@ function operationsText(person: PersonOperations, session: string): string {
         "The new one, with 8 to 256 characters."
         next: String!
       ): ${session}
+      "Ends the session of one device: its token and its renewal."
+      signOut("The renewal of that session." renewal: String!): Boolean
       "Ends all of one's own sessions, also this one, on all nodes."
       signOutEverywhere: Boolean
       "What \`navigator.credentials\` needs: to sign in with a passkey, or, with the own password, to create one."

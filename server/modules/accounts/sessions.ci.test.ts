@@ -49,7 +49,7 @@ function socketOf({ port }: GatewayWithAccounts, { token }: Person) {
 test('the tokens of a deleted person do not pass to the next one with the name', async () => {
   const { codeOf, data, operator, signUp } = await serveWithAccounts();
   const first = await signUp('kim');
-  await data(`mutation { deleteUser(input: { id: "${first.id}" }) { deletedId } }`, first);
+  await data(`mutation { deleteUser(input: { id: "${first.id}" }) { deletedId } }`, operator);
   await signUp('kim');
   const codes = async () => [
     await codeOf('{ me { id } }', first),
@@ -195,4 +195,17 @@ test('a token does not pass to somebody who gets the same id, as after a restore
   expect(bob.id).toBe(ada.id);
   expect(await restored.codeOf('{ me { id } }', ada)).toBe('UNAUTHENTICATED');
   expect(await restored.codeOf(`mutation { ${renew(ada)} { token } }`)).toBe('UNAUTHENTICATED');
+});
+
+test('signing out ends all tokens and renewals of one device, and no others', async () => {
+  const { begin, codeOf, data, join } = await serveMembers();
+  const laptop = await join('ada');
+  const [renewed, phone] = [await begin(renew(laptop)), await begin(`signIn(name: "ada", password: "${password}")`)];
+  await data(`mutation { signOut(renewal: "${renewed.renewal}") }`);
+  const codesOf = async (who: Person) => [
+    await codeOf(notes, who),
+    await codeOf(`mutation { ${renew(who)} { name } }`),
+  ];
+  for (const who of [laptop, renewed]) expect(await codesOf(who)).toEqual(['UNAUTHENTICATED', 'UNAUTHENTICATED']);
+  expect(await codesOf(phone)).toEqual(['done', 'done']);
 });

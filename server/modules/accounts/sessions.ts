@@ -1,13 +1,14 @@
 /**
  * The sessions of people. A token names its person by their id, because a name can pass to somebody else, and carries the number of their sessions. Nodes
- * store nothing about tokens: one is valid while the account has its number.
+ * store nothing about tokens: one is valid while the account has its number, and its device has not signed out.
  */
-import { hash } from 'node:crypto';
+import { hash, randomInt } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import type { SessionCheck } from '#server/gateway/context/module-services.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import { nameOfPerson } from '#server/graph/person-names.ts';
-import { accountOf, isCurrentSession, sessionEnded } from './account.ts';
+import { accountOf, isCurrentSession, renewalSeconds, sessionEnded } from './account.ts';
+import { mustConfirm } from './emails.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { ownCopy } from '#server/graph/heap-bytes.ts';
 import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
@@ -28,7 +29,7 @@ export interface SignedIn {
 }
 
 interface SessionToken {
-  readonly session: Session;
+  readonly session: Session & { readonly device: number };
   readonly expiresAtMs: number;
 }
 
@@ -42,8 +43,6 @@ interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
 }
 
 const tokenSeconds = 10 * 60;
-/** How long a person stays signed in without opening the page. */
-const renewalSeconds = 30 * 24 * 3_600;
 const shortRenewalSeconds = 2 * 60;
 
 const operator: KnownClient = {
@@ -75,9 +74,15 @@ export class Sessions implements SessionCheck {
     };
   }
 
-  async begin({ link, name, number, person }: Session): Promise<SignedIn> {
+  async begin({
+    device = Date.now() * 1_000 + randomInt(1_000),
+    link,
+    name,
+    number,
+    person,
+  }: Session): Promise<SignedIn> {
     const nowSeconds = Math.floor(Date.now() / 1_000);
-    const claims = { person, session: number, link };
+    const claims = { person, session: number, device, link };
     const sign = (use: TokenUse, seconds: number): Promise<string> =>
       this.#options.tokens.sign(use, { claims, subject: name, untilSeconds: nowSeconds + seconds });
     return {
@@ -98,9 +103,15 @@ export class Sessions implements SessionCheck {
   }
 
   async renew(renewal: string): Promise<SignedIn> {
+    const session = await this.ofRenewal(renewal);
+    return this.begin({ ...session, ...this.of(await this.confirm(session)) });
+  }
+
+  /** The session that a renewal names, which may have ended. Rejects with UNAUTHENTICATED if it is no renewal, or has expired. */
+  async ofRenewal(renewal: string): Promise<SessionToken['session']> {
     const token = await this.#read(renewal, 'renewal');
     if (token === null) throw sessionEnded();
-    return this.begin({ ...this.of(await this.confirm(token.session)), link: token.session.link });
+    return token.session;
   }
 
   /** The person as the last commit of the cluster left them. Rejects with UNAUTHENTICATED if the session has ended. */
@@ -140,22 +151,25 @@ export class Sessions implements SessionCheck {
   }
 
   #currentClient(token: SessionToken): MaybePromise<KnownClient | null> {
-    const { people, service } = this.#options;
+    const { people, service, subject } = this.#options;
     const { number, person: id } = token.session;
     const { appliedIndex } = service.raftStatus();
     return andThen(people.here(id), (person) => {
       // Another node may have issued the token after a commit that has not arrived here.
       const isBehind = person === null ? appliedIndex < createdIn(id) : (accountOf(person)?.session ?? 0) < number;
-      return andThen(isBehind ? people.latest(id) : person, (known) => this.#clientAs(token, known));
+      // It may also have confirmed the email address just now.
+      const isInDoubt = isBehind || mustConfirm(person, subject);
+      return andThen(isInDoubt ? people.latest(id) : person, (known) => this.#clientAs(token, known));
     });
   }
 
   #clientAs({ expiresAtMs, session }: SessionToken, person: Entity | null): KnownClient | null {
     const account = accountOf(person);
     if (account === null || !isCurrentSession(session, person, this.#options.subject)) return null;
-    const subject = nameOfPerson(person, this.#options.subject);
+    const stored = nameOfPerson(person, this.#options.subject);
+    const subject = mustConfirm(person, this.#options.subject) ? null : stored;
     const name = `person ${session.person}`;
-    const owner = account.ownsKeysById === true ? name : `account ${hash('sha256', subject ?? name, 'base64url')}`;
+    const owner = account.ownsKeysById === true ? name : `account ${hash('sha256', stored ?? name, 'base64url')}`;
     return { name, owner, subject, session, role: account.operates ? 'operate' : 'write', problem: null, expiresAtMs };
   }
 
@@ -163,9 +177,16 @@ export class Sessions implements SessionCheck {
     const claims = await this.#options.tokens.read(token, use);
     if (claims === null) return null;
     // `begin` has signed these claims.
-    const { exp = 0, person, session: number, sub = '' } = claims;
+    // For clients of 0.9.0: their tokens name no device, so those of a person count as one.
+    const { device = 0, exp = 0, person, session: number, sub = '' } = claims;
     const link = claims['link'] as Session['link'];
-    const session = { person: person as EntityId, number: Number(number), name: sub, ...(link && { link }) };
+    const session = {
+      person: person as EntityId,
+      number: Number(number),
+      name: sub,
+      device: Number(device),
+      ...(link && { link }),
+    };
     return { session, expiresAtMs: exp * 1_000 };
   }
 }

@@ -118,10 +118,10 @@ test('the owner of an address shuts out whoever has signed up with it', async ()
   const code = await mailed(request());
   await data('mutation { signOutEverywhere }', first);
   const stranger = await begin(`signIn(name: "ada@example.org", password: "${password}")`);
-  const ofMove = await mailed(move, stranger);
+  expect(await codeOf(move, stranger)).toBe('FORBIDDEN');
   expect(await data(describeLink(code))).toMatchObject({ it: { takesOver: true } });
   const send = repeatable(use(code));
-  expect([await send(), await send(), await codeOf(describeLink(ofMove))]).toEqual(['done', 'done', 'BAD_INPUT']);
+  expect([await send(), await send()]).toEqual(['done', 'done']);
   expect([await codeOf('{ myEmail }', stranger), await codeOf(signIn)]).toEqual(['UNAUTHENTICATED', 'UNAUTHENTICATED']);
 });
 

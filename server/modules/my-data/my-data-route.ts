@@ -16,7 +16,7 @@ import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifi
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { nameOfPerson } from '#server/graph/person-names.ts';
 import { accountOf } from '../accounts/account.ts';
-import { emailsOf } from '../accounts/emails.ts';
+import { emailsOf, unconfirmedEmail } from '../accounts/emails.ts';
 import { identitiesOf } from '../accounts/identities.ts';
 import { listsAlong } from '../accounts/lists-along.ts';
 import { FileServer } from '../files/file-server.ts';
@@ -101,11 +101,12 @@ export class MyDataRoute {
   }
 
   /** Throws GraphError if the client may not download now. */
-  #admit({ role, subject }: KnownClient): void {
+  #admit({ role, session, subject }: KnownClient): void {
     const { config, declarations } = this.#host;
     if (!declarations.rules?.subject)
       throw new GraphError('BAD_INPUT', 'this app has no people: its schema has no @subject');
-    if (subject === null) throw new GraphError('UNAUTHENTICATED', 'sign in to download your data');
+    if (subject === null)
+      throw session ? unconfirmedEmail() : new GraphError('UNAUTHENTICATED', 'sign in to download your data');
     // An app may rely on its documents to keep fields from clients.
     const { only = false, texts } = config.trustedDocuments ?? {};
     if (only && role !== 'operate' && !texts?.has(name))

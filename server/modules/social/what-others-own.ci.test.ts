@@ -91,6 +91,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
     '(input: { handle: "dan", name: "Dan", properties: { __account: { operates: true } } }, password: "battery staple") { token }',
   ],
   signIn: ['(name: "ada", password: "battery staple") { token }'],
+  signOut: ['(renewal: "x")'],
   passkeyOptions: ['(site: "localhost", password: "battery staple")'],
   signInWithPasskey: ['(answer: {}) { token }', '(answer: { id: "x", response: { userHandle: "NDA5Ng" } }) { token }'],
   addPasskey: ['(answer: {})', '(answer: { id: "x", response: { clientDataJSON: "e30" } })'],

@@ -31,7 +31,7 @@ export interface Entity {
 }
 
 /** An operator, or whoever has this handle. Visitors have none. */
-export type Actor = 'operator' | { readonly handle: string | null };
+export type Actor = 'operator' | { readonly handle: string | null; readonly hasSession?: true };
 
 /** Which grants count, by the fields that lead to the person. Null: the grant is to everybody. `isInWhere`: a condition names the person. */
 type Counts = (fields: readonly string[] | null, isInWhere?: boolean) => boolean;

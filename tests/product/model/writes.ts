@@ -48,11 +48,18 @@ function writeAlone(before: Graph, actor: Actor, changes: readonly Change[]): Ou
   if (makesLongChain(before, after)) faults.push('CONFLICT');
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
   if (actor !== 'operator' && repliesToBlocker({ before, after, actor })) faults.push('FORBIDDEN');
+  if (deletesOwnAccount(before, after, actor)) faults.push('FORBIDDEN');
   return {
     after,
     faults: faults.map((fault) => (typeof fault === 'string' ? fault : fault.code)),
     named: faults.filter((fault) => typeof fault !== 'string'),
   };
+}
+
+/** A session is not enough for that. */
+function deletesOwnAccount(before: Graph, after: Graph, actor: Actor): boolean {
+  const person = actor !== 'operator' && actor.hasSession ? before.personOf(actor) : undefined;
+  return Boolean(person && !after.entities.has(person.tag));
 }
 
 /** Whether all that is wrong with a mutation is that it gives the right to make it. */
@@ -73,7 +80,11 @@ export function writeInFunction(before: Graph, actor: Actor, calls: readonly Cal
   const outcome = writeAlone(before, 'operator', calls);
   const ofRights = calls.flatMap((call, nth) => {
     const graph = writeAlone(before, 'operator', calls.slice(0, nth)).after;
-    return call.asOperator ? [] : faultsOfCaller(graph, callerIn(graph, before, actor), call);
+    const caller = call.asOperator ? 'operator' : callerIn(graph, before, actor);
+    const { after } = writeAlone(graph, 'operator', [call]);
+    const leaves =
+      caller !== 'operator' && actor !== 'operator' && deletesOwnAccount(graph, after, { ...actor, ...caller });
+    return [...faultsOfCaller(graph, caller, call), ...(leaves ? ['FORBIDDEN'] : [])];
   });
   const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
   const faults = [...outcome.faults, ...ofRights, ...(isBlocked ? ['FORBIDDEN'] : [])];

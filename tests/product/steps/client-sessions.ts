@@ -62,7 +62,7 @@ async function signInAndOut(run: Run, draws: Draws): Promise<void> {
     // The last answer is still right. But if the new token ends before it is accepted, that second refusal is final.
     await waitFor('the live query to go on', () => client.untilShown(), waitMsMax);
     await check(who);
-    if (draws.chance(0.5)) client.signOut();
+    if (draws.chance(0.5)) void client.signOut();
     else deepStrictEqual((await run.ask(who, { query: 'mutation { signOutEverywhere }' })).errors, undefined);
     await check(visitor);
   } finally {

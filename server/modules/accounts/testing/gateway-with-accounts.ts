@@ -28,6 +28,7 @@ export async function serveWithAccounts({ limits, social = true, types, ...more 
   const config = { schema: { social, accounts: true as const }, clusterSecret, ...more };
   const gateway = await serveGateway({ ...config, limits: { ...gatewayConfig.limits, ...limits } }, {}, types);
   onTestFinished(() => gateway.close());
+  const operator = { token: await operatorToken(clusterSecret) };
   /** `who` absent: a visitor. */
   const ask = async (query: string, who?: Pick<Person, 'token'>, variables: object = {}): Promise<Answered> =>
     (await gateway.post(query, { variables }, who ? { authorization: `Bearer ${who.token}` } : {})).json();
@@ -38,13 +39,16 @@ export async function serveWithAccounts({ limits, social = true, types, ...more 
   };
   /** `mutation`: a field that returns a session, with its arguments. */
   const begin = async (mutation: string, who?: Person): Promise<Person> => {
-    const made = await data(`mutation { made: ${mutation} { token renewal person { id } } }`, who);
+    const made = await data(`mutation { made: ${mutation} { token renewal name person { id } } }`, who);
     const text = (...path: readonly string[]): string => textAt(made, 'made', ...path);
-    return { id: text('person', 'id'), token: text('token'), renewal: text('renewal') };
+    // The rules may hide a person from themselves until they have confirmed their name.
+    const find = `{ made: accountWithName(name: "${text('name')}") { person { id } } }`;
+    const found = JSON.stringify(made).includes('"person":null') ? await data(find, operator) : made;
+    return { id: textAt(found, 'made', 'person', 'id'), token: text('token'), renewal: text('renewal') };
   };
   return {
     ...gateway,
-    operator: { token: await operatorToken(clusterSecret) },
+    operator,
     ask,
     data,
     begin,
