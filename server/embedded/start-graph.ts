@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path';
 import { refuseEscalations } from '#server/checks/escalations/check-escalations.ts';
 import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
-import type { ConfigInput } from '#server/config/config-source.ts';
+import { unknownVariables, type ConfigInput } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { cacheBytesWith } from '#server/config/memory.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
@@ -178,6 +178,10 @@ function checkOptions(options: StartOptions): void {
   if (typeof options !== 'object' || options === null)
     throw new ConfigError('BAD_CONFIG', [`start() takes an object with options, not ${String(options)}`]);
   const problems = Object.entries(options).flatMap(([name, value]) => problemOf(name, value));
+  // The environment of the process may have other names with our prefix, as in Kubernetes.
+  for (const name of unknownVariables(options.env ?? {}))
+    if (!(name in process.env))
+      problems.push(`env has ${name}; allowed: the settings of docs/reference/configuration.md`);
   if (options.memory && options.data !== undefined)
     problems.push('memory and data are both given; allowed: one of them, since a graph in memory has no folder');
   if (problems.length > 0) throw new ConfigError('BAD_CONFIG', problems);

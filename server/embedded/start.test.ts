@@ -279,6 +279,9 @@ test('every option that cannot be used is named', async () => {
   for (const name of ['memmory', 'port is 70000', 'social is "no"', 'env is an object', 'memory and data'])
     expect(message).toContain(name);
   expect(existsSync('x')).toBe(false);
+  await expect(start({ memory: true, env: { INSTAFACE_TOKENFILE: 'tokens' } })).rejects.toThrow(
+    'env has INSTAFACE_TOKENFILE',
+  );
   const peers = { INSTAFACE_PEERS: 'n1=127.0.0.1:1,n2=127.0.0.1:2' };
   await expect(start({ memory: true, env: peers })).rejects.toMatchObject({ code: 'BAD_CONFIG' });
 });

@@ -122,7 +122,10 @@ export function callerOperations(key: string, send: SendOperation) {
 
 /** The three members differ only in their types. */
 function operationsWith(keyOf: ReturnType<typeof keysWith>, send: SendOperation) {
-  const execute = async (document: unknown, variables: object = {}): Promise<unknown> => {
+  const execute = async (document: unknown, variables: object = {}, more?: unknown): Promise<unknown> => {
+    // Options such as a subject would be ignored, and leave the rights of an operator.
+    if (more !== undefined && !(more instanceof AbortSignal))
+      throw new TypeError('an operation takes no options: act as a person with as(name)');
     const query = isSyntaxTree(document) ? print(document) : String(document);
     const idempotencyKey = keyOf([query, variables]);
     const json = JSON.parse(JSON.stringify(variables)) as Properties;

@@ -107,7 +107,7 @@ test('each client refuses a condition that is undefined', async () => {
 });
 
 test('a missing or misspelt option does not leave the rights of an operator', async () => {
-  const { graph } = await adasNotes();
+  const { graph, evaluate } = await adasNotes();
   vi.stubEnv('INSTAFACE_TOKEN', 'the token of commands');
   onTestFinished(() => void vi.unstubAllEnvs());
   for (const options of [{}, { token: undefined }]) expect(await connect([graph.url], options).token()).toBeNull();
@@ -122,6 +122,9 @@ test('a missing or misspelt option does not leave the rights of an operator', as
     await expect(graph.why({ subject: 'ada', right: 'read', id: '', ...options })).rejects.toThrow(TypeError);
   }
   expect(() => graph.as('')).toThrow(TypeError);
+  expect(await codeOf(evaluate('runLater', `client.operator.query('${query}', {}, { subject: 'ada' })`))).toBe(
+    'FUNCTION_FAILED',
+  );
   await expect(connect([graph.url]).sendFile(new Uint8Array(1), { isPrivate: true } as never)).rejects.toThrow(
     TypeError,
   );
