@@ -38,6 +38,22 @@ test('a refusal and the summary name the triggers that run for a change', async 
   expect(await textWith('create')).toContain('create Note (team)*');
 });
 
+test('an operation of a job that does not fit the schema fails the check', async () => {
+  const app = testFolder();
+  const schema = join(app, 'instaface.graphql');
+  writeFileSync(schema, withPeople('type Note @entity @access(read: ["signedIn"]) { text: String }'));
+  const checkWith = (field: string) => {
+    const job = `export async function count(_, client) { await client.query('{ notes { nodes { ${field} } } }'); }`;
+    writeFileSync(join(app, 'instaface.functions.mjs'), job);
+    return checkCommand({ flags: { schema, social: '0' }, data: null, urls: null, json: false });
+  };
+  expect(await checkWith('body')).toEqual({
+    usable: false,
+    text: expect.stringContaining('.mjs:1: this operation will fail'),
+  });
+  expect(await checkWith('text')).toMatchObject({ usable: true });
+});
+
 test('the findings come last, and the tables only on request', async () => {
   const schema = join(testFolder(), 'instaface.graphql');
   writeFileSync(

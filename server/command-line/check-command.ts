@@ -47,7 +47,7 @@ export function staleDocumentsOf({ functions, workingFolder }: OwnSchema, { type
   return functions ? mistakesInDocuments(readCode(functions), typeDefs, workingFolder) : [];
 }
 
-/** Returns the text to print. `usable` is false if a node would refuse the schema. */
+/** Returns the text to print. `usable` is false if a node would refuse the schema, or an operation of a function. */
 export async function checkCommand(
   command: CheckCommand,
 ): Promise<{ readonly text: string; readonly usable: boolean }> {
@@ -68,17 +68,21 @@ export async function checkCommand(
     return { text, usable: false };
   }
   const { declarations, typeDefs, functionFields } = read;
-  const warnings = [...read.warnings, ...staleDocumentsOf(schema, read)];
+  const stale = staleDocumentsOf(schema, read);
+  const warnings = [...read.warnings, ...stale];
   const { errors, findings } = await compareWithData(read, command);
-  const usable = errors.length === 0;
+  const usable = errors.length + stale.length === 0;
   const exposure = isClosed(declarations.rules) ? exposureOf(read) : null;
   if (json)
     return {
       text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(declarations), exposure }),
       usable,
     };
-  const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
-  if (!usable) return { text: [...errors, refusal].join('\n'), usable };
+  const refusal =
+    errors.length > 0
+      ? 'The schema contradicts what is stored: do not start nodes with it.'
+      : 'The functions do not fit the schema: correct these operations.';
+  if (!usable) return { text: [...stale, ...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);
   const types = [...declarations.entities.values()].map(({ type, renamed = type }) => renamed).join(', ');
   const own = new Set(

@@ -1,7 +1,7 @@
 /**
  * Finds the GraphQL documents in the source of an app's functions, and compares them with the schema. `tsc` checks their
- * results and variables, but not the arguments that they spell out. The search knows no JavaScript, so its findings are
- * only warnings.
+ * results and variables, but not the arguments that they spell out. The search knows no JavaScript, so its findings do
+ * not stop a node.
  */
 import { relative } from 'node:path';
 import {

@@ -41,6 +41,8 @@ describePage('docs/testing.md', (page) => {
       `instaface types && ! node ${root}/node_modules/typescript/bin/tsc --typeRoots ${root}/node_modules/@types`,
     );
     expect(errors).toContain(`'the schema has no field': "title"`);
-    expect(await machine.run('instaface check')).toMatch(/functions\.mts:\d+: this operation will fail: Field "cents"/);
+    expect(await machine.run('! instaface check')).toMatch(
+      /functions\.mts:\d+: this operation will fail: Field "cents"/,
+    );
   });
 });
