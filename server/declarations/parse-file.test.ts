@@ -44,3 +44,8 @@ test('a file that is no schema at all has an error, and no end of them', () => {
   expect(parsed('{ "name": "x" }\n')).toMatchObject({ names: [], lines: [1] });
   expect(parsed('# Nothing yet.\n')).toEqual({ names: [], lines: [], broken: [] });
 });
+
+test('an indented text that lacks its last brace gets one error', () => {
+  const { errors } = parseFile('schema', '  type Note @entity {\n    text: String\n');
+  expect(errors.map(({ message }) => message)).toEqual(['Syntax Error: Expected Name, found <EOF>.']);
+});

@@ -66,6 +66,8 @@ export function parseFile(name: string, text: string): ParsedFile {
       if (!(error instanceof GraphQLError)) throw error;
       errors.push(error);
       const { from, to } = definitionAround(lines, (error.locations?.[0]?.line ?? 1) - 1);
+      // Blanking empty lines would bring the same error again, as at the end of an indented text that lacks a brace.
+      if (lines.slice(from, to).every((line) => line === '')) break;
       broken.push(...definedIn(lines.slice(from, to)));
       lines.fill('', from, to);
     }
