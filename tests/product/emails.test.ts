@@ -9,7 +9,7 @@ import { password, serveWithAccounts } from '#server/modules/accounts/testing/ga
 import type { GatewayWithAccounts } from '#server/modules/accounts/testing/gateway-with-accounts.ts';
 import { Draws } from './draw/draws.ts';
 
-const types = 'type Person @entity @access(read: ["self"]) { email: String! @unique @subject }';
+const types = 'type Person @entity @access(read: ["self"], write: ["self"]) { email: String! @unique @subject }';
 const boxes = ['a', 'b', 'c', 'd', 'e'];
 const seeds = Array.from({ length: Math.max(10, scaled(60)) }, (_, nth) => nth + 1);
 

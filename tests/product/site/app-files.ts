@@ -157,7 +157,7 @@ function typeText(app: App, { name, isBuiltIn, key, combination, properties, rul
       : `type ${name}${implementing} @entity${key === undefined ? '' : `(key: "${key}")`}`,
     combination ? ` @unique(fields: ${literal([...combination.fields, ...combination.properties])})` : '',
     hasOwnRules && name === app.person ? ' @subject' : '',
-    hasOwnRules ? access(rules) : '',
+    hasOwnRules ? access(withoutNarrowing(rules)) : '',
     ...Object.entries(named).map(([right, rule]) => namedRightText(right, rule)),
     ...fieldsOf(app, name).map((field) =>
       hasOwnRules && field.isBuiltIn ? access({ read: field.read }, field.name) : '',
@@ -174,6 +174,15 @@ function typeText(app: App, { name, isBuiltIn, key, combination, properties, rul
       .map((list) => withNewNames(app, throughText(app, list))),
   ];
   return `${declared(app, name, head.join(''))} {\n  ${lines.join('\n  ')}\n}`;
+}
+
+/** A grant beside `write` that names nobody new is an error. Where that may be so, `write` becomes the three rights. */
+function withoutNarrowing(rules: EntityType['rules']): EntityType['rules'] {
+  const { write = [], create = [], update = [], delete: deletion = [], read } = rules;
+  const grantedBy = (rule: readonly Statement[]) => rule.flatMap(({ isDenial, paths }) => (isDenial ? [] : paths));
+  const [wide, own] = [grantedBy(write), grantedBy([...create, ...update, ...deletion])];
+  if (!own.some((path) => wide.includes(path) || wide.includes('everybody'))) return rules;
+  return { read, create: [...write, ...create], update: [...write, ...update], delete: [...write, ...deletion] };
 }
 
 function propertyText(app: App, property: Property): string {
