@@ -107,12 +107,12 @@ export function openIdentity(options: IdentityOptions): Identity {
   return identity.state.kind === 'empty' ? { ...identity, members } : identity;
 }
 
-/** The initial members of the cluster to which a folder belongs. Null if it belongs to none, or if `openIdentity` will refuse its file. */
-export function foundingMembersIn(folder: string): readonly NodeId[] | null {
+/** The cluster to which a folder belongs, with its initial members. Null if it belongs to none, or if `openIdentity` will refuse its file. */
+export function clusterIn(folder: string): { readonly id: string; readonly members: readonly NodeId[] } | null {
   const path = join(folder, fileName);
   try {
     const { members, state } = parseIdentity(path, readFileSync(path, 'utf8'));
-    return state.kind === 'founded' ? members : null;
+    return state.kind === 'founded' ? { id: state.clusterId, members } : null;
   } catch {
     return null;
   }

@@ -8,11 +8,12 @@ import {
   type SegmentContent,
 } from './archive-format.ts';
 
-/** The segments of one cluster. Without a name, the folder must have only one. Rejects with ArchiveError. */
-export async function segmentsOf(folder: string, cluster: string | undefined): Promise<readonly ArchivedSegment[]> {
-  const all = await listSegments(folder).catch((error: unknown) => {
+/** The segments of one cluster in all these folders. Without a name, they must have only one. Rejects with ArchiveError. */
+export async function segmentsOf(folders: readonly string[], cluster?: string): Promise<readonly ArchivedSegment[]> {
+  const found = await Promise.all(folders.map(listSegments)).catch((error: unknown) => {
     throw new ArchiveError('ARCHIVE_MISSING', `the archive cannot be read: ${String(error)}`);
   });
+  const [all, folder] = [found.flat().toSorted((a, b) => a.firstIndex - b.firstIndex), folders.join(' with ')];
   if (all.length === 0) throw new ArchiveError('ARCHIVE_MISSING', `${folder} holds no archived commits`);
   const byCluster = Map.groupBy(all, (segment) => segment.cluster);
   const own = cluster === undefined && byCluster.size === 1 ? all : byCluster.get(cluster ?? '');

@@ -3,11 +3,19 @@ import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../core/types.ts';
-import { encodeEntries, listSegments, pathOf, type ArchivedSegment } from './archive-format.ts';
+import { ArchiveError, encodeEntries, listSegments, pathOf, type ArchivedSegment } from './archive-format.ts';
+import { readArchive, segmentsOf } from './archive-reader.ts';
 import { syncFolder } from './disk.ts';
 
 interface ArchiveOptions extends Pick<ArchivedSegment, 'folder' | 'cluster' | 'node'> {
+  /** False: the folder must exist, since it may be on a volume that is not mounted. */
+  readonly createsFolder: boolean;
   readonly keptMs: number;
+  /** When the last backup ended; null: none is known. The entries after it stay beyond `keptMs`. */
+  readonly backupMs: () => number | null;
+  /** The space for the segments of this node. Beyond it the oldest ones are removed, and `onFull` is called. */
+  readonly bytesMax: () => Promise<number>;
+  readonly onFull: (kept: { readonly from: number; readonly bytesMax: number }) => void;
   /** A file beside the log that says how far it is archived. If it is lost or old, some entries are archived twice, which does no harm. */
   readonly progressFile: string;
   /** These entries will never be in the segments of this node. */
@@ -24,10 +32,12 @@ const keptFile = 'kept-ms';
 const flushEveryMs = 1_000;
 const expireEveryMs = 60_000;
 const stalledAfterMs = 10_000;
-/** How long the start and the end of a node wait for the folder. */
+/** How long the start and the end of a node, and the compaction of its log, wait for the folder. */
 const waitMsMax = 2_000;
 const segmentMsMax = 3_600_000;
 const segmentBytesMax = 16 * 1024 * 1024;
+/** A backup has the graph of the time when it began. That is taken to be at most this long before its end, or half of `keptMs`. */
+const backupMsMax = 24 * 3_600_000;
 /** Encoding blocks the event loop, so a long queue is written in parts. */
 const writeBytesMax = 2 * 1024 * 1024;
 /** Entries that do not fit into the queue are left out of the archive. */
@@ -58,6 +68,8 @@ export class ArchiveWriter {
   #flushing: Promise<void> | null = null;
   #answeredMs = 0;
   #expiredMs = -Infinity;
+  /** A small archive has small segments, so that it loses only a part at a time. */
+  #segmentBytes = segmentBytesMax;
   #failure: string | null = null;
 
   static async open(options: ArchiveOptions): Promise<ArchiveWriter> {
@@ -108,15 +120,36 @@ export class ArchiveWriter {
     return (this.#flushing ??= this.#flush().finally(() => (this.#flushing = null)));
   }
 
-  async close(): Promise<void> {
-    clearInterval(this.#timer);
+  /** Waits until the entries that have arrived are written, or the attempt has failed or takes too long. */
+  async untilWritten(): Promise<void> {
     await Promise.race([this.flush().then(() => this.flush()), pause(waitMsMax, undefined, { ref: false })]);
+  }
+
+  close(): Promise<void> {
+    clearInterval(this.#timer);
+    return this.untilWritten();
+  }
+
+  /** The entries that follow this one, up to the first that the folder lacks. There are none if it is of another history. */
+  async *entriesAfter(last: Pick<Entry, 'index' | 'term'>): AsyncGenerator<Entry> {
+    const { cluster, folder } = this.#options;
+    let next = last.index + 1;
+    for await (const found of readArchive(await segmentsOf([folder], cluster).catch(() => []), last.index)) {
+      if (found instanceof ArchiveError || (found.index === last.index && found.term === last.term)) continue;
+      if (found.index !== next) break;
+      yield found;
+      next += 1;
+    }
+    // Others must not count on this archive for that entry.
+    if (next <= this.#archivedIndex) this.#unbrokenFrom = Math.max(this.#unbrokenFrom, next + 1);
   }
 
   async #flush(): Promise<void> {
     this.#answeredMs = performance.now();
     let failure: string | null = null;
     const note = (error: NodeJS.ErrnoException): void => void (failure = error.code ?? error.name);
+    // If that fails for another reason than that it exists, the next steps report it.
+    if (this.#options.createsFolder) await mkdir(this.#options.folder, { mode: 0o700 }).catch(() => undefined);
     // Expiry comes first, because it may make space. If it fails, entries are written all the same.
     await this.#expire().catch(note);
     await this.#checkFolder()
@@ -128,17 +161,36 @@ export class ArchiveWriter {
   /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. */
   async #expire(): Promise<void> {
     if (Math.abs(Date.now() - this.#expiredMs) < expireEveryMs) return;
-    const { cluster, folder, keptMs, node } = this.#options;
-    let keptFrom = this.#archivedIndex + 1;
+    const { backupMs, cluster, folder, keptMs, node } = this.#options;
+    const neededFromMs = (backupMs() ?? Infinity) - Math.min(backupMsMax, keptMs / 2);
+    const own: ArchivedSegment[] = [];
     for (const [owner, segments] of Map.groupBy(await listSegments(folder), (segment) => segment.cluster)) {
       const stated = owner === cluster ? keptMs : await readFile(join(folder, owner, keptFile), 'utf8').catch(() => '');
-      const beforeMs = Date.now() - segmentMsMax - (Number(stated) || Infinity);
+      const keptFromMs = Math.min(
+        Date.now() - (Number(stated) || Infinity),
+        owner === cluster ? neededFromMs : Infinity,
+      );
       for (const segment of segments)
-        if (segment.begunMs < beforeMs) await rm(pathOf(segment), { force: true });
-        else if (owner === cluster && segment.node === node) keptFrom = Math.min(keptFrom, segment.firstIndex);
+        if (segment.begunMs < keptFromMs - segmentMsMax) await rm(pathOf(segment), { force: true });
+        else if (segment.node === node) own.push(segment);
     }
-    this.#keptFrom = keptFrom;
+    await this.#keepBound(own);
     this.#expiredMs = Date.now();
+  }
+
+  /** Keeps the newest segments of this node that fit, with room for the newest one to grow. */
+  async #keepBound(own: readonly ArchivedSegment[]): Promise<void> {
+    const { cluster, onFull } = this.#options;
+    const bytesMax = await this.#options.bytesMax();
+    this.#segmentBytes = Math.min(segmentBytesMax, bytesMax / 8);
+    let [from, bytes] = [this.#archivedIndex + 1, 0];
+    for (const segment of own.toSorted((a, b) => b.begunMs - a.begunMs || b.firstIndex - a.firstIndex)) {
+      bytes += bytes === 0 ? this.#segmentBytes : (await stat(pathOf(segment))).size;
+      if (bytes > bytesMax) await rm(pathOf(segment), { force: true });
+      else if (segment.cluster === cluster) from = Math.min(from, segment.firstIndex);
+    }
+    this.#keptFrom = from;
+    if (bytes > bytesMax) onFull({ from, bytesMax });
   }
 
   /** Begins again if the last segment is gone or shorter, as on a new disk or in an older copy of the folder. */
@@ -173,7 +225,7 @@ export class ArchiveWriter {
     for (let [first] = this.#queue; first !== undefined && first.index <= lastIndex; [first] = this.#queue) {
       let [count, bytes] = [0, 0];
       for (const { index, data } of this.#queue) {
-        if (index !== first.index + count || bytes >= writeBytesMax) break;
+        if (index !== first.index + count || bytes >= Math.min(writeBytesMax, this.#segmentBytes)) break;
         count += 1;
         bytes += entryBytes + data.length;
       }
@@ -215,7 +267,7 @@ export class ArchiveWriter {
     this.#current = null;
     if (current === null || firstIndex !== this.#archivedIndex + 1) return this.#begin(firstIndex, entries);
     const { segment, bytes } = current;
-    if (bytes >= segmentBytesMax || Date.now() - segment.begunMs >= segmentMsMax)
+    if (bytes >= this.#segmentBytes || Date.now() - segment.begunMs >= segmentMsMax)
       return this.#begin(firstIndex, entries);
     const content = encodeEntries(entries, segment.cluster, bytes);
     await writeFile(pathOf(segment), content, { flag: constants.O_WRONLY | constants.O_APPEND, flush: true });
@@ -224,7 +276,6 @@ export class ArchiveWriter {
 
   async #begin(firstIndex: number, entries: readonly Entry[]): Promise<OpenSegment> {
     const { cluster, folder, keptMs, node } = this.#options;
-    // The folder itself is never created: it may be on a volume that is not mounted.
     await stat(folder);
     await mkdir(join(folder, cluster), { recursive: true, mode: 0o700 });
     await writeFile(join(folder, cluster, keptFile), String(keptMs), { mode: 0o600, flush: true });
@@ -237,6 +288,8 @@ export class ArchiveWriter {
       await rm(pathOf(segment), { force: true });
       throw error;
     }
+    // The next flush checks the bound.
+    this.#expiredMs = -Infinity;
     return { segment, bytes: content.length };
   }
 }

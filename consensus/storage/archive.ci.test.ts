@@ -1,6 +1,6 @@
 // Goal: the archive returns exactly the entries that were committed, or says what is wrong. Method: real files, and a clock that the test sets.
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Entry, LogIndex, Term } from '../core/types.ts';
@@ -25,16 +25,28 @@ function newArchive() {
   });
   const [folder, cluster, onGap] = [join(root, 'archive'), randomUUID(), vi.fn<() => void>()];
   mkdirSync(folder);
+  const given = { backupMs: null as number | null, bytesMax: Infinity, onFull: vi.fn<() => void>() };
+  const bounds = { backupMs: () => given.backupMs, bytesMax: async () => given.bytesMax, onFull: given.onFull };
   return {
+    given,
     folder,
     cluster,
     onGap,
     open: (node: string, of: string = cluster, keptMs = 2 * hourMs, at = folder) =>
-      ArchiveWriter.open({ folder: at, cluster: of, node, keptMs, progressFile: join(root, node), onGap }),
+      ArchiveWriter.open({
+        ...bounds,
+        createsFolder: false,
+        folder: at,
+        cluster: of,
+        node,
+        keptMs,
+        progressFile: join(root, node),
+        onGap,
+      }),
     paths: async () => (await listSegments(folder)).map(pathOf),
     read: async (from = 1) => {
       const found = [];
-      for await (const each of readArchive(await segmentsOf(folder, undefined), from))
+      for await (const each of readArchive(await segmentsOf([folder]), from))
         found.push(each instanceof Error ? each.code : each.index);
       return found;
     },
@@ -91,7 +103,7 @@ test('segments of two histories, or of another cluster, are refused', async () =
   await commit(await open('n1'), 1, 3);
   await commit(await open('n2'), 3, 4, Buffer.from('else'));
   await expect(read()).rejects.toThrow('differ in commit 3');
-  await expect(segmentsOf(folder, randomUUID())).rejects.toMatchObject({ code: 'ARCHIVE_FOREIGN' });
+  await expect(segmentsOf([folder], randomUUID())).rejects.toMatchObject({ code: 'ARCHIVE_FOREIGN' });
   renameSync(join(folder, cluster), join(folder, randomUUID()));
   await expect(read()).rejects.toThrow('of another cluster');
 });
@@ -184,4 +196,59 @@ test('entries are found after a node has archived its log twice', async () => {
   }
   expect(await read(4)).toEqual([4, 5, 6, 7]);
   expect(await read(6)).toEqual([6, 7]);
+});
+
+test('the entries since the last backup stay beyond the stated time, until there is a newer one', async () => {
+  const { open, read, given } = newArchive();
+  const writer = await open('n1');
+  const commitLater = (index: number): Promise<void> => {
+    vi.setSystemTime(Date.now() + 100 * hourMs);
+    return commit(writer, index, index);
+  };
+  await commit(writer, 1, 1);
+  given.backupMs = Date.now() + 50 * hourMs;
+  for (const index of [2, 3, 4]) await commitLater(index);
+  expect([await read(2), writer.range]).toEqual([[2, 3, 4], { from: 2, to: 4 }]);
+  given.backupMs = Date.now();
+  await commitLater(5);
+  expect(writer.range).toEqual({ from: 4, to: 5 });
+});
+
+test('at its bound the archive loses its oldest entries, and says so', async () => {
+  const { open, read, paths, given } = newArchive();
+  given.bytesMax = 80_000;
+  const writer = await open('n1');
+  for (let index = 1; index <= 40; index++) {
+    await commit(writer, index, index, Buffer.alloc(4_000));
+    await writer.flush();
+    const sizes = (await paths()).map((path) => statSync(path).size);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(given.bytesMax + 4_100);
+    if (index === 12) expect(given.onFull).not.toHaveBeenCalled();
+  }
+  const { from } = writer.range;
+  expect(given.onFull).toHaveBeenLastCalledWith({ from, bytesMax: 80_000 });
+  expect(await read(from)).toEqual(Array.from({ length: 41 - from }, (_, nth) => from + nth));
+  expect(from).toBeLessThan(30);
+});
+
+test('a database gets the entries after its own, up to the first gap, and none of another history', async () => {
+  const { open, paths } = newArchive();
+  const writer = await open('n1');
+  for (const from of [1, 3, 5]) {
+    vi.setSystemTime(Date.now() + hourMs);
+    await commit(writer, from, from + 1);
+  }
+  const after = async (index: number, term = 1) => {
+    const found = [];
+    for await (const entry of writer.entriesAfter({ index: index as LogIndex, term: term as Term }))
+      found.push(entry.index);
+    return found;
+  };
+  expect([await after(0, 0), await after(4)]).toEqual([
+    [1, 2, 3, 4, 5, 6],
+    [5, 6],
+  ]);
+  rmSync((await paths())[1] ?? '');
+  expect([await after(1), writer.range]).toEqual([[2], { from: 4, to: 6 }]);
+  expect(await after(5, 2)).toEqual([]);
 });

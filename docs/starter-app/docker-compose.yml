@@ -85,8 +85,16 @@ services:
     volumes: ['n1:/nodes/n1', 'n2:/nodes/n2', 'n3:/nodes/n3', 'pictures:/pictures']
   restore-database:
     <<: *tool
-    entrypoint: instaface restore /backups --archive /archive --no-pictures --data /nodes --url http://n1:4000,http://n2:4000,http://n3:4000
-    volumes: ['n1:/nodes/n1', 'n2:/nodes/n2', 'n3:/nodes/n3', 'backups:/backups:ro', 'archive:/archive:ro']
+    entrypoint: instaface restore /backups --archive /archive --data /nodes --url http://n1:4000,http://n2:4000,http://n3:4000
+    volumes:
+      [
+        'n1:/nodes/n1',
+        'n2:/nodes/n2',
+        'n3:/nodes/n3',
+        'backups:/backups:ro',
+        'archive:/archive:ro',
+        'pictures:/pictures',
+      ]
 
 networks:
   # The addresses are fixed, since nginx looks names up only at its start, and the nodes trust it by its address.

@@ -27,6 +27,7 @@ import type {
   NodeReport,
   NodeService,
 } from './node-service.ts';
+import { backupWarning } from './telemetry/backup-watch.ts';
 import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
 import { cacheWarning } from './telemetry/cache-warning.ts';
 import { isIndexesRequest, isRowsRequest, type RowsAnswer, type RowsRequest } from './protocol/index-protocol.ts';
@@ -357,6 +358,7 @@ export class InstafaceNode implements NodeService {
     const found = [
       cacheWarning(this.cacheFill(), this.#options.threadPlan?.cacheBytes ?? config.limits.cacheBytesMax),
       mixtureWarning(version, others),
+      backupWarning(this.backupState()),
       functionsWarning([own, ...others]),
       ...appWarnings([own, ...others]),
     ];

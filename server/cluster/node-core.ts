@@ -2,6 +2,7 @@
 import type { Message } from '#consensus/core/types.ts';
 import type { BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { RaftNode, RaftNodeEvents } from '#consensus/driver/raft-node.ts';
+import type { ArchiveWriter } from '#consensus/storage/archive-writer.ts';
 import type { Links } from '#consensus/transport/links.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { Config } from '#server/config/config.ts';
@@ -16,7 +17,7 @@ import type { Tracing } from '#server/observability/tracing.ts';
 import type { Clock } from './clock.ts';
 import type { KeyWatch, LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
-import type { IndexRange, UsageReport } from './node-service.ts';
+import type { UsageReport } from './node-service.ts';
 import type { BackupNoteFile } from './telemetry/backup-watch.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
@@ -53,6 +54,7 @@ export interface InstafaceNodeOptions {
     Config,
     'publicUrl' | 'peerAddress' | 'timings' | 'limits' | 'tokenRoles' | 'jsonWebTokens' | 'archive' | 'pictures'
   > & {
+    readonly dataFolder?: string;
     readonly schema?: Pick<Config['schema'], 'functions'>;
   };
   readonly clusterId: string;
@@ -91,8 +93,8 @@ export interface InstafaceNodeOptions {
   readonly usage?: (() => UsageReport) | undefined;
   /** Where the last backup is noted. Absent: only in memory. */
   readonly backupNoteFile?: BackupNoteFile | undefined;
-  /** The newest entries that the archive has without a gap. Absent or null: there is no archive. */
-  readonly archived?: () => IndexRange | null;
+  /** Absent or null: the node keeps no archive. */
+  readonly archive?: Pick<ArchiveWriter, 'range' | 'untilWritten' | 'entriesAfter'> | null;
   /** Where the node reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */

@@ -30,7 +30,7 @@ import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
 import { OwnEvents } from './telemetry/own-events.ts';
 import { CommitStats, OwnReport } from './telemetry/own-report.ts';
-import { BackupWatch } from './telemetry/backup-watch.ts';
+import { BackupWatch, firstKeptIndex } from './telemetry/backup-watch.ts';
 import { TakeoverWatch } from './telemetry/takeover-watch.ts';
 
 /** What the parts are given by the node, beside its options. */
@@ -177,16 +177,17 @@ function leaderTools(
 }
 
 function buildDatabase(
-  { clusterId, config, probeDatabase, store }: InstafaceNodeOptions,
+  { archive = null, clusterId, config, probeDatabase, store }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
   { core, queue, readView, retention, storeReads }: Memory & Reading & { readonly queue: LeaderQueue },
 ) {
   const trimTail = (keepAfter: LogIndex): void => readView.trimTail(keepAfter);
-  const notices = new MaterializedNotices({ ...core, raft, retention, reads: storeReads, trimTail });
+  const notices = new MaterializedNotices({ ...core, archive, raft, retention, reads: storeReads, trimTail });
   const materializer: Materializer = new Materializer({
     ...core,
     raft,
     store,
+    archive,
     cluster: clusterId,
     reads: () => storeReads.reads,
     onMaterialized: (index) => {
@@ -199,6 +200,7 @@ function buildDatabase(
       storeReads.onState(state);
       monitor().changed();
     },
+    onReplayed: (index) => databaseHandOver.onMaterialized(index),
     handOver: (index) => databaseHandOver.toLongerLog(index),
   });
   const databaseHandOver: DatabaseHandOver = new DatabaseHandOver({
@@ -206,7 +208,7 @@ function buildDatabase(
     raft,
     firstIndexOf: (id) => {
       const report = monitor().reportOf(id);
-      return report?.plugged === true ? report.firstIndex : null;
+      return report?.plugged === true ? firstKeptIndex(report) : null;
     },
     isCold: (id) => monitor().isCold(id),
     probe: probeDatabase,
@@ -233,7 +235,8 @@ function buildView(
   { isWarm, problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
-  const { addresses, appDigests, archived = () => null, clusterId, config, incarnation, usage, version } = options;
+  const { addresses, appDigests, clusterId, config, incarnation, usage, version } = options;
+  const archived = () => options.archive?.range ?? null;
   const { self } = core;
   const { publicUrl } = config;
   const { electionTimeoutTicks, tickMs } = config.timings;

@@ -1,6 +1,6 @@
 import { pipeline } from 'node:stream/promises';
 import { connectCommand } from '#server/client/command-token.ts';
-import { readArchiveSettings } from '#server/config/archive-settings.ts';
+import { readArchiveFolder } from '#server/config/archive-settings.ts';
 import { holdFile } from '#server/config/hold-file.ts';
 import { defaultPictureStore } from '#server/config/picture-settings.ts';
 import { readSettings } from '#server/config/config-source.ts';
@@ -15,11 +15,12 @@ import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
 import { withReplayed, type LogPoint } from '#server/node/archive/replay.ts';
 import { restoreUntil } from '#server/node/backup.ts';
-import { refused } from '#server/node/recover.ts';
+import { nodeFoldersIn, refused } from '#server/node/recover.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { markOfBackup } from '#server/store/backup-store.ts';
 import type { ClusterFlags } from './cluster-access.ts';
 import { databaseUrlFor } from './database-commands.ts';
+import { usualFolder } from './option-values.ts';
 import { pictureStoreAt, pictureStoreFor, reportUncopiedFiles } from './picture-store.ts';
 
 interface BackupFlags extends ClusterFlags {
@@ -43,12 +44,13 @@ export async function restoreUntilCommand(flags: RestoreFlags): Promise<string> 
   const databaseUrl = given ?? defaultDatabase(dataFolder);
   const options = { archive: archiveOf(flags), until, dataFolder, databaseUrl, members, ignoresSessions };
   const plan = await withFile(flags.file, (file) => {
-    // A named store is that of the original. Two clusters in one store would remove each other's pictures.
+    // A named store is that of the original, as is the one beside the nodes of the archive. The copy gets its own.
     const restoreFiles = async (graph: string): Promise<void> => {
       if (flags.pictures === false) return;
-      const source = fromBackup(file, pictureStoreFor(flags, databaseUrl));
+      const ofOriginal = { ...flags, data: options.archive, database: undefined };
+      const original = pictureStoreFor(ofOriginal, databaseUrlFor(ofOriginal));
       const own = pictureStoreAt(defaultPictureStore(databaseUrl, dataFolder));
-      reportUncopiedFiles(await fillStore(graph, source, own));
+      reportUncopiedFiles(await fillStore(own, { backup: file, graph, original }));
     };
     return restoreUntil({ ...options, file, restoreFiles });
   });
@@ -122,10 +124,14 @@ export async function undeleteCommand(
   process.stdout.write(`${flags.json ? JSON.stringify({ entities, leftOut }) : text}\n`);
 }
 
-function archiveOf({ archive }: { readonly archive?: string }): string {
-  const folder = readSettings({ flags: { archive }, env: process.env }, readArchiveSettings).archive?.folder;
+/** The named archive, else the data folder whose nodes have theirs. */
+function archiveOf({ archive, data }: { readonly archive?: string; readonly data?: string }): string {
+  const folder = readSettings({ flags: { archive }, env: process.env }, (source) => {
+    const usual = [data, source.text('data')?.text, usualFolder];
+    return readArchiveFolder(source) ?? usual.find((each) => each !== undefined && nodeFoldersIn(each).length > 0);
+  });
   if (folder !== undefined) return folder;
-  throw new UsageError('Name the folder of the archive, with --archive or INSTAFACE_ARCHIVE.');
+  throw new UsageError('Name the data folder of the nodes, or the folder of their archive, with --archive.');
 }
 
 async function withFile<Result>(name: string, act: (path: string) => Promise<Result>): Promise<Result> {

@@ -1,8 +1,9 @@
 /** `backup`: makes one backup, or one every day, and tells the nodes of each. */
-import { renameSync, rmSync } from 'node:fs';
+import { renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { growingPauseMs } from '#consensus/collections/retry.ts';
+import { clusterIn } from '#consensus/driver/identity.ts';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
 import { ignoreFile, ignoreFolder } from '#server/config/ignore-files.ts';
 import { GraphError } from '#server/client/client.ts';
@@ -13,12 +14,16 @@ import { readOperatorToken } from '#server/config/credentials/token-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { isStandardOutput } from '#server/import-export/transfer/export-target.ts';
 import { graphAt } from '#server/node/backup.ts';
+import { backupNoteFile } from '#server/node/backup-note-file.ts';
+import { nodeFoldersIn } from '#server/node/recover.ts';
+import { commandOptions } from '#server/store/open-store.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { dailyBackupPath, dailyBackupsIn, isFolder, lastGoodOf } from './backup-folder.ts';
+import { dailyBackupPath, dailyBackupsIn, isFolder, lastGoodOf, removeBackups } from './backup-folder.ts';
 import { noteBackup } from './cluster-commands.ts';
 import { backupCommand, databaseUrlFor, nodesAt } from './database-commands.ts';
+import { namedStore } from './picture-store.ts';
 
-type BackupFlags = Parameters<typeof backupCommand>[0] & { readonly json: boolean };
+type BackupFlags = Parameters<typeof backupCommand>[0] & { readonly json: boolean; readonly daily?: boolean };
 type Summary = Awaited<ReturnType<typeof backupCommand>>;
 
 const hourMs = 3_600_000;
@@ -78,11 +83,12 @@ export async function backUpIfDue(
   if ((await graphAt(databaseUrlFor(flags)))?.cluster === cluster) {
     rmSync(next, { force: true });
     const kept = expired.length === 0 ? null : await lastGoodOf(present.filter(({ atMs }) => atMs <= nowMs));
-    for (const { path } of expired) if (path !== kept) rmSync(path, { force: true });
+    const removed = expired.filter(({ path }) => path !== kept);
+    removeBackups(folder, removed);
   }
-  // The store keeps removed pictures as long as the archive. A copy of all pictures for each day may fill the disk.
-  const pictures = flags.pictures ?? false;
-  const made = await backupCommand({ ...flags, file: next, overwrite: true, pictures });
+  // A bucket outlives the machines, and keeps removed files as long as the archive. With --pictures, each backup has all files.
+  const pictures = flags.pictures ?? namedStore(flags)?.kind !== 's3';
+  const made = await backupCommand({ ...flags, file: next, overwrite: true, pictures, sharesFiles: !flags.pictures });
   if (made.attention !== null) {
     // The database may just have been lost, and an empty graph must not become the newest backup.
     rmSync(made.file);
@@ -91,8 +97,17 @@ export async function backUpIfDue(
   const file = dailyBackupPath(folder, { cluster: made.cluster, atMs: nowMs });
   renameSync(made.file, file);
   syncFolderNow(folder);
-  for (const { path } of expired) rmSync(path, { force: true });
+  removeBackups(folder, expired);
   return { ...made, file };
+}
+
+/** Stopped nodes find the note at their start. Those of another user could not read or replace it. */
+function noteInFolders(data: string, { cluster, index }: Summary): void {
+  for (const folder of nodeFoldersIn(data)) {
+    if (clusterIn(folder)?.id !== cluster || statSync(folder).uid !== (process.getuid?.() ?? 0)) continue;
+    const file = backupNoteFile(folder, cluster, commandOptions.log);
+    file.write({ sequence: (file.read()?.sequence ?? 0) + 1, index, atMs: Date.now() });
+  }
 }
 
 /** A backup runs with the settings of the nodes, so it can take its token from their file. */
@@ -102,11 +117,13 @@ function useTokenFile(): void {
 }
 
 /** Tells the nodes and the operator. The backup is good even if the nodes do not learn of it. */
-async function report(summary: Summary, { json, urls }: BackupFlags, output: NodeJS.WritableStream): Promise<void> {
-  const { attention, bytes, cluster, file, index } = summary;
-  const nodes = await nodesAt(urls, cluster);
+async function report(summary: Summary, flags: BackupFlags, output: NodeJS.WritableStream): Promise<void> {
+  const { attention, bytes, cluster, file, index, lacksFiles } = summary;
+  // Nobody watches a daily backup. If it lacks files, the alert about an old backup must fire.
+  const isNoted = !(flags.daily && lacksFiles);
+  const nodes = await nodesAt(flags.urls, cluster);
   try {
-    if (nodes.length > 0) await noteBackup(nodes, summary);
+    if (isNoted) await (nodes.length > 0 ? noteBackup(nodes, summary) : noteInFolders(flags.data, summary));
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     process.stderr.write(`The nodes have not noted this backup, so \`status\` does not show it: ${error.message}\n`);
@@ -114,5 +131,5 @@ async function report(summary: Summary, { json, urls }: BackupFlags, output: Nod
   const missing =
     attention === null ? '' : `Attention: changes that only the logs of the nodes hold may be missing: ${attention}\n`;
   const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${(bytes / 1_000_000).toFixed(1)} MB\n${missing}`;
-  output.write(json ? `${JSON.stringify(summary)}\n` : text);
+  output.write(flags.json ? `${JSON.stringify(summary)}\n` : text);
 }

@@ -1,7 +1,8 @@
 /** The folder of daily backups. Their names, `TIME-CLUSTER.db`, sort by age, and survive copying as a file's time does not. */
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '#server/config/usage-error.ts';
+import { filesOf, sharedFilesOf } from '#server/modules/files/backed-up-files.ts';
 import type { LogPoint } from '#server/node/archive/replay.ts';
 import { graphAt } from '#server/node/backup.ts';
 import { markOfBackup } from '#server/store/backup-store.ts';
@@ -29,6 +30,20 @@ export function dailyBackupsIn(folder: string) {
 export async function lastGoodOf(backups: readonly { readonly path: string }[]): Promise<string | null> {
   for (const { path } of backups.toReversed()) if ((await markOfBackup(path).catch(() => null)) !== null) return path;
   return null;
+}
+
+/** Removes these backups, and the shared files that no other one needs. While one is unreadable, all files stay. */
+export function removeBackups(folder: string, backups: readonly { readonly path: string }[]): void {
+  for (const { path } of backups) rmSync(path, { force: true });
+  const shared = backups[0] && sharedFilesOf(backups[0].path);
+  if (shared === undefined || !isFolder(shared)) return;
+  const unused = new Set(readdirSync(shared).filter((name) => /^\d+-/.test(name)));
+  try {
+    for (const { path } of dailyBackupsIn(folder)) for (const { name } of filesOf(path)) unused.delete(name);
+  } catch {
+    return;
+  }
+  for (const name of unused) rmSync(join(shared, name));
 }
 
 export function isFolder(path: string): boolean {

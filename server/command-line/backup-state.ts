@@ -32,7 +32,7 @@ export function describeBackup(state: BackupState | null): {
   if (logs.length + archives.length === 0)
     return {
       message: `${made}; NO LOG OR ARCHIVE reaches back to it, so later mutations would be lost with the database`,
-      advice: 'make a backup, and keep an archive (INSTAFACE_ARCHIVE)',
+      advice: 'make a backup, and leave the archive on and large enough (INSTAFACE_ARCHIVE_BYTES_MAX)',
     };
   const kept = archives.length > 0 ? `the archive of ${archives.join(', ')}` : `only the log of ${logs.join(', ')}`;
   return {

@@ -1,12 +1,13 @@
-import { rmSync, statSync, writeFileSync, readdirSync, readFileSync, existsSync, mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync, statSync, writeFileSync, readFileSync, existsSync, mkdirSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GraphError } from '#server/client/client.ts';
 import { readSettings } from '#server/config/config-source.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { StoreError } from '#server/graph/store-port.ts';
-import { withReplayed } from '#server/node/archive/replay.ts';
+import { hasArchiveOf, withReplayed } from '#server/node/archive/replay.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
-import { recover, RecoverError, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
+import { nodeFoldersIn, recover, RecoverError, refused, refuseLogs, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
 import { forgetRemoved } from './start/added-nodes.ts';
 import { databaseOf } from './start/cluster-plan.ts';
@@ -17,11 +18,13 @@ import { cannotWrite, isStandardOutput, openExportTarget } from '#server/import-
 import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/import-export/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/import-export/transfer/import-source.ts';
-import { backUpFiles, fillStore, fromBackup } from '#server/modules/files/backed-up-files.ts';
+import { backUpFiles, fillStore, hasFilesOf, sharedFilesOf } from '#server/modules/files/backed-up-files.ts';
+import { ownerOf, setOwner } from '#server/modules/files/store/store-owner.ts';
 import { checkRoomFor } from '#server/store/backup-room.ts';
-import { propertiesAt } from '#server/store/backup-store.ts';
+import { markOfBackup, propertiesAt } from '#server/store/backup-store.ts';
 import { commandOptions } from '#server/store/open-store.ts';
-import { pictureStoreFor, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
+import { mayTakeStore, namedStore, pictureStoreAt, pictureStoreFor } from './picture-store.ts';
+import { reportOwner, reportUncopiedFiles, type PictureStoreFlags } from './picture-store.ts';
 
 interface DatabaseCommand extends PictureStoreFlags {
   /** See `databaseUrlFor`. */
@@ -37,6 +40,8 @@ interface BackupCommand extends DatabaseCommand {
   /** `-`: the standard output. */
   readonly file: string;
   readonly overwrite: boolean;
+  /** Whether the files go beside the backup, where later ones share them. */
+  readonly sharesFiles?: boolean;
 }
 
 const timeoutMs = 30_000;
@@ -78,17 +83,20 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       writeFileSync(part, '', { mode: 0o600 });
       // The backup holds every commit up to `index`, and none after it.
       const { cluster, index } = await backUp(databaseUrl, part);
-      if (of.pictures !== false) {
-        const missing = await backUpFiles(part, pictureStoreFor(of, databaseUrl), async (ids) => {
-          // A file may leave the store before the database has the commit that removed it.
-          await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
-          return propertiesAt(databaseUrl, ids, commandOptions);
-        });
-        reportUncopiedFiles(missing);
-      }
+      const shared = of.sharesFiles ? pictureStoreAt({ kind: 'folder', path: sharedFilesOf(part) }) : null;
+      const readNow = async (ids: readonly EntityId[]) => {
+        // A file may leave the store before the database has the commit that removed it.
+        await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
+        return propertiesAt(databaseUrl, ids, commandOptions);
+      };
+      const missing =
+        of.pictures === false
+          ? []
+          : await backUpFiles(part, { store: pictureStoreFor(of, databaseUrl), shared }, readNow);
+      reportUncopiedFiles(missing);
       const { size: bytes } = statSync(part);
       await target.finish(part);
-      return { file, bytes, cluster, index, attention };
+      return { file, bytes, cluster, index, attention, lacksFiles: missing.some(({ isKnownLoss }) => !isKnownLoss) };
     } finally {
       process.off('exit', removeNow);
       removeNow();
@@ -127,15 +135,17 @@ interface ReplacingCommand extends DatabaseCommand {
 interface RestoreCommand extends ReplacingCommand {
   /** `-`: the standard input. */
   readonly file: string;
-  /** The folder of an archive, whose commits after the backup are restored too. */
+  /** The folder of an archive, whose commits after the backup are restored too, or `off`. */
   readonly archive?: string;
+  /** Whether a recovery follows. The nodes cannot add later commits then, so `archive` defaults to theirs. */
+  readonly recover?: boolean;
   /** Whether `data` was named, and is not just the usual folder. */
   readonly isDataNamed?: boolean;
 }
 
 /** Returns null if it was not confirmed, and nothing was changed. */
 export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | null> {
-  const { archive, file, urls, yes, ignoreSessions = false } = of;
+  const { file, urls, yes, ignoreSessions = false } = of;
   const databaseUrl = databaseUrlFor(of);
   const { path, remove } = await asFile(file);
   const restoreFrom = (graph: string) =>
@@ -144,11 +154,7 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
       databaseUrl,
       dataFolder: of.data,
       ignoresSessions: ignoreSessions,
-      restoreFiles: async () => {
-        if (of.pictures === false) return;
-        const store = pictureStoreFor(of, databaseUrl);
-        reportUncopiedFiles(await fillStore(graph, fromBackup(path, store), store));
-      },
+      restoreFiles: (_, { cluster }) => restoreFiles(of, { backup: path, graph, cluster }),
       confirm: async (plan) => {
         const { replaced } = plan;
         if (replaced === null) return true;
@@ -161,7 +167,8 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
       },
     });
   try {
-    const restored = await (archive === undefined
+    const archive = of.archive ?? (of.recover && (await nodesHaveArchived(of.data, path)) ? of.data : 'off');
+    const restored = await (archive === 'off'
       ? restoreFrom(path)
       : withReplayed({ file: path, archive, until: { kind: 'end' } }, restoreFrom));
     if (restored !== null && of.isDataNamed === true) noteRestored(of);
@@ -169,6 +176,26 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
   } finally {
     remove();
   }
+}
+
+async function nodesHaveArchived(data: string, backup: string): Promise<boolean> {
+  return nodeFoldersIn(data).length > 0 && hasArchiveOf(data, (await refused(markOfBackup(backup))).cluster);
+}
+
+/** Fills the store, unless it may be that of another cluster. A store reports its failures itself. */
+async function restoreFiles(of: RestoreCommand, from: Record<'backup' | 'graph' | 'cluster', string>): Promise<void> {
+  const { backup, graph, cluster } = from;
+  const store = pictureStoreFor(of, databaseUrlFor(of));
+  // For stored data of 0.9.0: the original has not named itself in its store, so its copy would take that.
+  const ownerByFiles = async () =>
+    namedStore(of) && (await hasFilesOf(graph, store)) ? setOwner(store, cluster) : null;
+  const owner = await ownerOf(store)
+    .then((named) => named ?? ownerByFiles())
+    .catch(() => null);
+  if (of.pictures === false) return;
+  if (owner === null || mayTakeStore(of)(owner) || (owner === cluster && !of.recover))
+    reportUncopiedFiles(await fillStore(store, { backup, graph }));
+  else if (!of.recover) reportOwner(owner);
 }
 
 /** In a data folder: the database that `restore --database` has filled for it, without the password. */
@@ -213,7 +240,8 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
     throw new UsageError('Recovering loses everything that is not in the database. To confirm this, add --yes.');
   const databaseUrl = databaseUrlFor(command);
   refuseOtherThanRestored(command, databaseUrl);
-  const present = membersIn(data);
+  const present = nodeFoldersIn(data).flatMap((folder) => (folder === data ? [] : basename(folder)));
+  const [store, mayTake] = [pictureStoreFor(command, databaseUrl), mayTakeStore(command)];
   const isCopy = present.length === 0 && restoredFor(data) === withoutPassword(databaseUrl);
   const plan = await recover({
     databaseUrl,
@@ -229,6 +257,10 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
     },
   });
   if (plan === null) return 'Nothing was changed.';
+  // The store reports its failure. The nodes then say what to do.
+  const owner = await ownerOf(store).catch(() => null);
+  if (owner !== null && mayTake(owner)) await setOwner(store, plan.newCluster).catch(() => undefined);
+  else if (owner !== null) reportOwner(owner);
   rmSync(join(data, restoredFile), { force: true });
   for (const id of plan.folders.keys()) forgetRemoved(data, id);
   return json ? JSON.stringify({ ...plan, folders: Object.fromEntries(plan.folders) }) : describeNext(plan);
@@ -237,15 +269,8 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
 /** `restore --recover`: makes a new cluster of a backup. It asks only if the database holds a graph. */
 export async function restoreClusterCommand(command: RestoreCommand & RecoverCommand): Promise<string> {
   refuseLogs(command.data);
-  if ((await restoreCommand(command)) === null) return 'Nothing was changed.';
+  if ((await restoreCommand({ ...command, recover: true })) === null) return 'Nothing was changed.';
   return recoverCommand({ ...command, yes: true });
-}
-
-function membersIn(data: string): readonly string[] {
-  const found = existsSync(data)
-    ? readdirSync(data).filter((name) => existsSync(join(data, name, 'identity.json')))
-    : [];
-  return found.toSorted();
 }
 
 function describeLoss({ oldCluster, materializedIndex, folders }: RecoverPlan, databaseUrl: string): string {

@@ -260,6 +260,8 @@ withDatabase(program.command('recover'))
   .option('--members <list>', 'the voters, such as n1,n2,n3 (default: the nodes with a folder there)', idList)
   .option('--yes', 'do not ask for confirmation', false)
   .addOption(ignoreSessionsOption())
+  .addOption(pictureStoreOption())
+  .addOption(takeStoreOption())
   .action(async (options) => {
     const { recoverCommand } = await import('./database-commands.ts');
     print(await recoverCommand(options));
@@ -427,8 +429,8 @@ function addBackupCommands(): void {
     .option('--daily', 'keep running: write a backup into this folder every day, and remove old ones')
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
     .addOption(pictureStoreOption())
-    .option('--pictures', 'include files and large pictures (the default without --daily)')
-    .option('--no-pictures', 'leave them out (the default with --daily)')
+    .option('--pictures', 'put all files and large pictures into the backup (the default without --daily)')
+    .option('--no-pictures', 'leave them out (with --daily, the default for a bucket)')
     .action(async (file: string, options) => {
       const { backUpDaily, backUpOnce } = await import('./backup-command.ts');
       exitAtSignals();
@@ -437,10 +439,11 @@ function addBackupCommands(): void {
   withArchive(withDatabase(program.command('restore')), 'replay the archive up to there, into a new cluster')
     .argument('<file>', 'a file that `backup` wrote, or a folder of daily ones; - for standard input')
     .description(
-      'replace the database of a stopped cluster, or an empty one, by a backup; --archive adds the later commits',
+      'replace the database of a stopped cluster, or an empty one, by a backup; its nodes add the later commits',
     )
     .addOption(pictureStoreOption())
     .option('--no-pictures', 'leave out the files of large pictures')
+    .addOption(takeStoreOption())
     .option('--recover', 'then make a new cluster of it, as `recover` does', false)
     .option('--members <list>', 'with --recover or --until: the voters of the new cluster (default: n1,n2,n3)', idList)
     .option('--yes', 'do not ask for confirmation', false)
@@ -462,7 +465,7 @@ function addBackupCommands(): void {
         plan === null
           ? 'Nothing was changed.'
           : `The database holds the graph of cluster ${plan.backup.cluster} up to commit ${plan.backup.index}. Start the nodes of that ` +
-            'cluster, which add later changes from their logs, or make a new cluster of it with `recover`.';
+            'cluster, which add later changes from their logs and archives, or make a new cluster of it with `recover`.';
       print(options.json ? JSON.stringify(plan) : text);
     });
 }
@@ -479,10 +482,14 @@ function pictureStoreOption(): Option {
   return new Option('--picture-store <folder|url>', 'the store of large pictures (default: INSTAFACE_PICTURE_STORE)');
 }
 
+function takeStoreOption(): Option {
+  return new Option('--take-store', 'the former cluster is gone for good: the new one gets its store of files');
+}
+
 function withArchive(command: Command, until: string): Command {
   return command
     .option('--until <time|commit>', until, logPoint)
-    .option('--archive <folder>', 'the archive of the nodes (default for commits and --until: INSTAFACE_ARCHIVE)');
+    .option('--archive <folder>', 'an archive, or the data folder of the nodes that keep theirs');
 }
 
 function addArchiveCommands(): void {

@@ -1,14 +1,23 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Config } from './config.ts';
 import type { ConfigSource } from './config-source.ts';
 import { workingFolderOf } from './program-folder.ts';
 
 const keptHours = { fallback: 168, max: 87_600 };
 
-export function readArchiveSettings(source: ConfigSource): Pick<Config, 'archive'> {
-  const [folder, hours] = [source.text('archive'), readArchiveHours(source)];
-  if (folder === null) return {};
-  return { archive: { folder: resolve(workingFolderOf(source.env), folder.text), keptHours: hours } };
+/** The default archive of a node, in its folder. */
+export const ownArchive = 'archive';
+
+export function readArchiveSettings(source: ConfigSource, dataFolder: string): Pick<Config, 'archive'> {
+  const [named, hours] = [readArchiveFolder(source), readArchiveHours(source)];
+  if (source.text('archive')?.text === 'off') return {};
+  return { archive: { folder: named ?? join(dataFolder, ownArchive), keptHours: hours } };
+}
+
+/** The folder that the settings name. Null if they name none. */
+export function readArchiveFolder(source: ConfigSource): string | null {
+  const { text = 'off' } = source.text('archive') ?? {};
+  return text === 'off' ? null : resolve(workingFolderOf(source.env), text);
 }
 
 /** How long archived commits and daily backups stay. */

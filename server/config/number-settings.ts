@@ -125,6 +125,12 @@ export const limitSettings = {
     about: 'entries kept in the log after the database has them',
   },
   retainedBytes: { fallback: 32 * mebibyte, min: 0, max: 16 * gibibyte, about: 'the same, in bytes' },
+  archiveBytesMax: {
+    fallback: 0,
+    min: 0,
+    max: 65_536 * gibibyte,
+    about: "the node's archive; 0: a tenth of the node's disk, or all of another disk",
+  },
   batchCommandsMax: { fallback: 512, min: 1, max: 4_096, about: 'commands in one entry of the log' },
   batchBytesMax: { fallback: mebibyte, min: kibibyte, max: 8 * mebibyte, about: 'the same, in bytes' },
   queueCommandsMax: {

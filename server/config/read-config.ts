@@ -81,7 +81,7 @@ export function readConfig(input: ConfigInput): Config {
     publicUrls,
     schema: readOwnSchema(source),
     doesJobs: source.isOn('jobs', true, '1 or 0 (jobs wait)') && !isOnHold(dataFolder),
-    ...readArchiveSettings(source),
+    ...readArchiveSettings(source, dataFolder),
     // The file belongs to the cluster, not to the node: the leader opens it.
     databaseUrl: readDatabaseUrl(source) ?? defaultDatabase(dirname(dataFolder)),
     redisUrl: readRedisUrl(source),

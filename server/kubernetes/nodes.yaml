@@ -169,6 +169,6 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        # Holds only the log, not the graph. By default, that is up to 64 MiB that the database does not have yet and 32 MiB that it has, in
-        # segments of 16 MiB.
+        # Holds the log, which takes about 100 MiB, and the archive, but not the graph. The archive takes up to a tenth of the volume, which
+        # must be enough for the commits between two backups.
         resources: { requests: { storage: 4Gi } }

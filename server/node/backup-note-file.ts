@@ -10,7 +10,7 @@ const isContent = is.fields({
 });
 
 /** The note of the last backup in a node's folder. It is not synced: a node that loses it gets it from the others. */
-export function backupNoteFile(dataFolder: string, cluster: string, log: Log): BackupNoteFile {
+export function backupNoteFile(dataFolder: string, cluster: string, log: Pick<Log, 'warn'>): BackupNoteFile {
   const path = join(dataFolder, 'last-backup.json');
   return {
     read: () => {

@@ -29,7 +29,7 @@ export function backUp(databaseUrl: string, file: string): Promise<GraphMark> {
   return refused(backUpStore(databaseUrl, file, commandOptions));
 }
 
-type RestoreFiles = (graphFile: string) => Promise<void>;
+type RestoreFiles = (graphFile: string, backup: GraphMark) => Promise<void>;
 
 export interface RestorePlan {
   readonly backup: GraphMark;
@@ -60,7 +60,7 @@ export function restore(of: {
       await refused(checkNoSessions(of.databaseUrl, commandOptions));
     const plan = { backup, replaced };
     if (!(await of.confirm(plan))) return null;
-    await of.restoreFiles?.(of.file);
+    await of.restoreFiles?.(of.file, backup);
     await refused(restoreStore(of.file, of.databaseUrl, commandOptions));
     return plan;
   });

@@ -246,7 +246,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     usage: metrics === null ? undefined : usageMeter(metrics, options.alone?.inMemory ? null : config.dataFolder),
     bootstrapResponse: () => bootstrapper.answer(),
     backupNoteFile: options.alone?.inMemory ? undefined : backupNoteFile(config.dataFolder, clusterId, log),
-    archived: () => parts.archive?.range ?? null,
+    archive: parts.archive,
     warnings: () =>
       [
         certificateWarning(peerTls?.() ?? config.peerTls),

@@ -1,6 +1,6 @@
 import { flushCompileCache } from 'node:module';
 import { Worker } from 'node:worker_threads';
-import { foundingMembersIn } from '#consensus/driver/identity.ts';
+import { clusterIn } from '#consensus/driver/identity.ts';
 import { refuseEscalations } from '#server/checks/escalations/check-escalations.ts';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
@@ -63,7 +63,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const log = createLogger({ level, node: nodeId, cluster: clusterName });
   await standby?.start;
   const lock = await lockNodeFolder(dataFolder);
-  const { config, directory } = await openConfig({ ...input, log, ownMembers: foundingMembersIn(dataFolder) });
+  const { config, directory } = await openConfig({ ...input, log, ownMembers: clusterIn(dataFolder)?.members ?? null });
   log.info({ version, config: describeConfig(config) }, 'starting');
   // The variable of fault tests has a line of its own.
   const variables = unknownVariables(process.env).filter((name) => name !== diskFaultsVariable);

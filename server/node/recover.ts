@@ -138,6 +138,12 @@ function planOf(mark: MaterializedMark, { dataFolder, members }: RecoverOptions)
   };
 }
 
+/** The folders of nodes among this one and its subfolders. */
+export function nodeFoldersIn(data: string): readonly string[] {
+  const inner = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : [];
+  return [data, ...inner.toSorted()].filter((folder) => existsSync(join(folder, 'identity.json')));
+}
+
 /** Throws if there is a log in the folder itself, which may be that of a node, or in one of its subfolders, where `up` puts them. */
 export function refuseLogs(dataFolder: string): void {
   const folders = existsSync(dataFolder)

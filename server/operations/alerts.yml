@@ -93,14 +93,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'Cluster {{ $labels.cluster }} has no backup to which a log or an archive reaches back. Mutations may be lost with its database.'
-          action: Make a backup, and keep an archive (docs/backups.md).
+          action: Make a backup. If nodes have logged ARCHIVE_FULL, back up more often, or raise INSTAFACE_ARCHIVE_BYTES_MAX (docs/backups.md).
       - alert: InstafaceArchiveFails
         expr: instaface_archive_writable == 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.node }} cannot write its archive.'
-          action: Check that the folder of INSTAFACE_ARCHIVE exists, is writable and has space. The node keeps only 64 MiB of commits for it.
+          action: Check that the folder of its archive exists, is writable and has space. The node keeps only 64 MiB of commits for it.
       - alert: InstafaceArchiveGap
         expr: time() - instaface_archive_last_gap_seconds < 3600
         labels: { severity: warning }

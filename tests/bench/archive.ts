@@ -20,7 +20,7 @@ export async function run(): Promise<readonly BenchRow[]> {
   const posts = new KeepAlivePost();
   const clusters: TestCluster[] = [];
   try {
-    for (const folder of ['', archive]) clusters.push(await startCluster({ env: { INSTAFACE_ARCHIVE: folder } }));
+    for (const folder of ['off', archive]) clusters.push(await startCluster({ env: { INSTAFACE_ARCHIVE: folder } }));
     const costs: number[] = [];
     // In the first round the nodes still compile their code.
     for (let round = -1; round < roundsOf(7); round += 1) {

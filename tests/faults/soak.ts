@@ -35,6 +35,7 @@ export const soakEnvironment: Readonly<Record<string, string>> = {
   INSTAFACE_CACHE_BYTES_MAX: '4MiB',
   INSTAFACE_RETAINED_ENTRIES: '4096',
   INSTAFACE_RETAINED_BYTES: '4MiB',
+  INSTAFACE_ARCHIVE: 'off',
   INSTAFACE_RECENT_KEYS_MAX: '16384',
   INSTAFACE_EVENTS_MAX: '2048',
 };

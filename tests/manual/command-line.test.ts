@@ -174,8 +174,6 @@ describePage('docs/reference/command-line.md', (page) => {
   test('finds a deletion in the archive, and undoes it from a backup', async () => {
     const machine = await newMachine();
     const { plain } = commandsOf(page, machine, used);
-    await machine.run('mkdir archive');
-    machine.env['INSTAFACE_ARCHIVE'] = 'archive';
     await machine.up('instaface up --nodes 1 --no-demo --no-bot');
     await plain('backup before.db');
     const id = await machine.create('User', { handle: 'ada', name: 'Ada' });

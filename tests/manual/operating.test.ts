@@ -76,7 +76,7 @@ describePage('docs/operating.md', (page) => {
 
     await stopAll();
     await machine.run('mysql', 'drop database instaface');
-    await operate(backups.take('restore backup.db --yes'));
+    await operate(backups.take('restore backups --yes', { backups: 'backup.db' }));
     await machine.run('rm -r data/n2');
     machines = blocks.map(start);
     // The backup has the first person, and the log of the nodes the second one.
@@ -171,7 +171,7 @@ describePage('docs/backups.md', (page) => {
   test('a deleted person is found, restored into a copy, and brought back', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', 'extend schema @accounts');
-    await machine.up(`${page.take('mkdir archive').trim()} --nodes 1`);
+    await machine.up('instaface up --no-demo --no-bot --nodes 1');
     await machine.run('instaface backup monday.db');
     const password = 'password: "seven green kettles"';
     const { signUp } = await machine.data<{ signUp: { token: string } }>(
@@ -185,7 +185,7 @@ describePage('docs/backups.md', (page) => {
     expect(page.take('deleted User')).toMatch(line);
     const [, commit = ''] = await waitFor(
       'the deletion',
-      async () => line.exec(await machine.run(page.take('archive --deletions'))),
+      async () => line.exec(await machine.run(page.take('commits --deletions'))),
       stepMsMax,
     );
     const until = { 1041: String(Number(commit) - 1) };
@@ -207,8 +207,7 @@ describePage('docs/backups.md', (page) => {
 
   test('a lost database comes back from the daily backup and the archive', async () => {
     const machine = await newMachine();
-    await machine.run('mkdir archive');
-    Object.assign(machine.env, { INSTAFACE_ARCHIVE: 'archive', INSTAFACE_RETAINED_ENTRIES: '0' });
+    machine.env['INSTAFACE_RETAINED_ENTRIES'] = '0';
     const first = await machine.up();
     await machine.start(page.take('--daily')).prints(/up to commit/);
     for (const handle of ['ada', 'bob']) await machine.create('User', { handle, name: handle });

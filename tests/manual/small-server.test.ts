@@ -128,6 +128,7 @@ describePage('docs/small-server.md', (page) => {
         await updates(machine, server, update);
 
         await nextDay(server);
+        await server.run(`ls ${backups}/stored-files/*`);
         await machine.run(fetchBackup);
         await asAda(machine, 'await note("late")');
         const halfOfBackup = `head -c 9000 backup.db > half.db\n${restore.replace('backup.db', 'half.db')}`;

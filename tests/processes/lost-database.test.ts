@@ -10,22 +10,26 @@ import { backUpIfDue } from '#server/command-line/backup-command.ts';
 import { backupStateAt } from '#server/command-line/backup-state.ts';
 import { status } from '#server/command-line/cluster-commands.ts';
 import { examine } from '#server/command-line/doctor.ts';
+import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { start } from '#server/embedded/start.ts';
 import { spareBytesIn } from '#server/observability/disk-space.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
-import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askUntilAnswered, healthOf, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
+import { runCommand } from '#tests/support/command-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
 
 const patiently = { timeout: 60_000, interval: 200 };
 const dayMs = 86_400_000;
 const shortLog = { INSTAFACE_RETAINED_ENTRIES: '16' };
+const slowElections = { INSTAFACE_ELECTION_TIMEOUT_TICKS: '1000' };
 const userCount = 60;
 
-async function createUsers(urls: readonly string[]): Promise<void> {
+async function createUsers(urls: readonly string[], prefix = 'p'): Promise<void> {
   const client = connect(urls);
   for (let nth = 0; nth < userCount; nth++)
-    await commitOf(client, `createUser(input: { handle: "p${nth}", name: "Somebody" })`);
+    await commitOf(client, `createUser(input: { handle: "${prefix}${nth}", name: "Somebody" })`);
 }
 
 test('the same cluster goes on with all writes, although its logs begin after the backup', async () => {
@@ -51,9 +55,87 @@ test('the same cluster goes on with all writes, although its logs begin after th
   await expect.poll(() => status({ urls, json: false }), patiently).toContain('the archive of n1, n2, n3 reaches back');
 }, 240_000);
 
+test('with no setting the nodes add all later writes, also after a crash, and if the archive of the leader lacks them', async () => {
+  const site = archiveSite();
+  const cluster = await startSteadyCluster({ env: shortLog });
+  onTestFinished(() => cluster.stop());
+  const { urls } = cluster;
+  const at = ['--data', cluster.folder, '--url', urls.join()];
+  const [late = expect.fail('no follower'), other = late] = await cluster.followers();
+  await site.run('backup', site.file, '--data', cluster.folder, '--url', other.url);
+  await createUsers(urls);
+  // Like that of a node that has joined later, its archive begins after the backup.
+  await late.stop(10_000);
+  rmSync(join(late.folder, 'archive'), { recursive: true });
+  late.start();
+  await cluster.waitUntilReady();
+  await createUsers(urls, 'q');
+  await Promise.all(cluster.nodes.map((node) => node.kill()));
+  for (const end of ['', '-wal', '-shm']) rmSync(join(cluster.folder, `graph.db${end}`), { force: true });
+  await site.run('restore', site.file, ...at);
+
+  // Only the late node asks for votes at first.
+  const patient = new NodeProcess({ ...other.options, env: { ...other.options.env, ...slowElections } });
+  onTestFinished(() => patient.stop(10_000));
+  for (const node of [patient, late]) node.start();
+  const query = '{ users { totalCount } searchUsers(text: "Somebody") { totalCount } }';
+  const all = { totalCount: 2 * userCount };
+  expect(await askUntilAnswered(late.url, query)).toEqual({ users: all, searchUsers: all });
+  expect(patient.lastLines(1_000)).toContain('adding commits from the archive');
+}, 240_000);
+
+test('a backup of stopped nodes and their archives make a new cluster with all writes, or with those up to a commit', async () => {
+  const site = archiveSite();
+  const data = join(site.folder, '.instaface');
+  const run = (...words: readonly string[]) => runCommand(words, { cwd: site.folder, env: steadyEnv });
+  const open = (folder = data) => start({ data: folder, port: 0, env: { ...steadyEnv, ...shortLog } });
+  const countIn = async (folder: string) => {
+    await using graph = await open(folder);
+    return (await graph.query<{ users: { totalCount: number } }>('{ users { totalCount } }')).users.totalCount;
+  };
+  expect(await countIn(data)).toBe(0);
+  await run('backup', site.file, '--url=http://127.0.0.1:1');
+  await using graph = await open();
+  expect(await backupStateAt([graph.url ?? ''])).toMatchObject({ archives: ['n1'] });
+  const first = await commitOf(graph, 'createUser(input: { handle: "first", name: "First" })');
+  await createUsers([graph.url ?? '']);
+  await graph.stop();
+
+  expect(await run('commits', `--until=${first}`)).toContain('created User (1)');
+  await run('restore', site.file, `--until=${first}`, '--data=copy', '--members=n1');
+  expect(await countIn(join(site.folder, 'copy'))).toBe(1);
+  for (const [flags, count] of [
+    [[], userCount + 1],
+    [['--archive=off'], 0],
+  ] as const) {
+    rmSync(join(data, 'n1', 'log'), { recursive: true });
+    await run('restore', site.file, '--recover', '--yes', '--url=http://127.0.0.1:1', ...flags);
+    expect(await countIn(data)).toBe(count);
+  }
+}, 240_000);
+
+test('a node says when its archive has reached the bound, until there is a new backup', async () => {
+  const site = archiveSite();
+  const cluster = await startSteadyCluster({ nodes: 1, env: { ...shortLog, INSTAFACE_ARCHIVE_BYTES_MAX: '4KiB' } });
+  onTestFinished(() => cluster.stop());
+  const node = await cluster.leader();
+  const backUp = () => site.run('backup', site.file, '--overwrite', '--data', cluster.folder, '--url', node.url);
+  const degraded = async () => (await healthOf(node))['degraded'];
+  await backUp();
+  await createUsers(cluster.urls);
+  await expect.poll(degraded, patiently).toEqual([expect.stringContaining('make a backup')]);
+  expect(node.lastLines(1_000)).toContain('ARCHIVE_FULL');
+  expect(await status({ urls: cluster.urls, json: false })).toContain('INSTAFACE_ARCHIVE_BYTES_MAX');
+  await backUp();
+  await expect.poll(degraded, patiently).toEqual([]);
+}, 240_000);
+
 test('without an archive, status, doctor and the metrics say when the log has left the backup behind', async () => {
   const site = archiveSite();
-  const cluster = await startSteadyCluster({ nodes: 1, env: { ...shortLog, INSTAFACE_GATEWAY_THREADS: '1' } });
+  const cluster = await startSteadyCluster({
+    nodes: 1,
+    env: { ...shortLog, INSTAFACE_ARCHIVE: 'off', INSTAFACE_GATEWAY_THREADS: '1' },
+  });
   onTestFinished(() => cluster.stop());
   const [{ urls }, { url }] = [cluster, await cluster.leader()];
   const shown = () => status({ urls, json: false });

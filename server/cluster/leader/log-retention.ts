@@ -2,7 +2,7 @@ import { assert } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import type { EntryBytes } from '../read-view/applier.ts';
-import type { NodeCore } from '../node-core.ts';
+import type { InstafaceNodeOptions, NodeCore } from '../node-core.ts';
 import { isMaterializedNotice, type MaterializedNotice } from '../protocol/fill-protocol.ts';
 
 interface RetentionLimits {
@@ -180,6 +180,7 @@ interface MaterializedNoticesOptions extends Pick<
   NodeCore,
   'self' | 'links' | 'clock' | 'raftStatus' | 'cache' | 'members'
 > {
+  readonly archive?: InstafaceNodeOptions['archive'];
   readonly retention: LogRetention;
   readonly raft: Pick<RaftNode, 'compact'>;
   /**
@@ -236,9 +237,15 @@ export class MaterializedNotices {
   }
 
   #drop(): void {
-    const { raft, retention } = this.#options;
-    if (retention.takeCompaction()) raft.compact(retention.compactTo);
+    if (this.#options.retention.takeCompaction()) this.#compact(this.#options.retention.compactTo);
     this.#trimTail();
+  }
+
+  /** The archive gets the entries first. Otherwise a crash would lose them for it. The database may go back meanwhile. */
+  #compact(to: LogIndex): void {
+    const { archive, raft, retention } = this.#options;
+    if (!archive || archive.range.to >= to) return raft.compact(to);
+    void archive.untilWritten().then(() => raft.compact(Math.min(to, retention.materialized) as LogIndex));
   }
 
   #trimTail(): void {

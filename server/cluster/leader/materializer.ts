@@ -8,7 +8,7 @@ import { sizeOfPayload, type AppliedEntry } from '#server/graph/payload/log-payl
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { recoverSteps } from '#server/graph/cluster-identity.ts';
 import { DatabaseFull, StoreError, type GraphStore, type MaterializedMark } from '#server/graph/store-port.ts';
-import type { NodeCore } from '../node-core.ts';
+import type { InstafaceNodeOptions, NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 
 /** Bounds of one transaction: others wait for its locks, and after a crash it is repeated. */
@@ -56,6 +56,7 @@ export type DatabaseState =
   | { readonly kind: 'unavailable' | 'refused' | 'foreign'; readonly reason: string };
 
 interface MaterializerOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'log' | 'raftStatus' | 'ended'> {
+  readonly archive?: InstafaceNodeOptions['archive'];
   readonly store: GraphStore;
   readonly raft: Pick<RaftNode, 'status' | 'entries'>;
   readonly cluster: string;
@@ -63,6 +64,8 @@ interface MaterializerOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' 
   readonly reads: () => number;
   /** The database holds everything up to here. The index is smaller than before if the database went back. */
   readonly onMaterialized: (index: LogIndex) => void;
+  /** The database has got entries from the archive, up to here. */
+  readonly onReplayed?: (index: LogIndex) => void;
   readonly onState: (state: DatabaseState) => void;
   /**
    * The database needs the entry after `index`, and the log of this node begins later. Another node may still have it. Called at most once
@@ -203,6 +206,7 @@ export class Materializer {
     if (over.aborted) return;
     const mark = await store.claim({ cluster, epoch: term, owner: self });
     if (over.aborted) return;
+    if (mark.index + 1 < raft.status().firstIndex && (await this.#writeArchived(mark, term, over))) return;
     const complaint = this.#checkMark(mark);
     if (complaint === null) {
       // Rights that were granted in the meantime count only in a new session, which a new claim opens.
@@ -217,14 +221,42 @@ export class Materializer {
     throw new StoreError('refused', complaint);
   }
 
+  /** Gives a restored database the entries that have left the log. Resolves to false if the archive has none of them. */
+  async #writeArchived(mark: MaterializedMark, term: Term, over: AbortSignal): Promise<boolean> {
+    const { archive, cluster, log, onReplayed, raft, store } = this.#options;
+    const entries: LoggedEntry[] = [];
+    let [after, bytes] = [mark.index, 0];
+    const write = async (last: LogIndex): Promise<void> => {
+      if (after === mark.index) log.info({ after }, 'adding commits from the archive to the database');
+      if (this.#state.kind !== 'claiming') this.#setState({ kind: 'claiming' });
+      await store.materialize({ cluster, epoch: term, after, entries }).catch((error: unknown) => {
+        this.#entriesMax = Math.ceil(entries.length / 2);
+        throw error;
+      });
+      this.#entriesMax = Math.min(this.#entriesMax + entriesPerSuccess, entriesPerTransactionMax);
+      onReplayed?.(last);
+      [after, bytes, entries.length] = [last, 0, 0];
+    };
+    for await (const entry of archive?.entriesAfter(mark) ?? []) {
+      if (over.aborted) return true;
+      if (entry.index >= raft.status().firstIndex) break;
+      entries.push(LoggedEntry.of(entry));
+      bytes += entry.data.length;
+      if (entries.length >= this.#entriesMax || bytes >= bytesPerTransactionMax) await write(entry.index);
+    }
+    const last = entries.at(-1);
+    if (last !== undefined && !over.aborted) await write(last.index);
+    return after > mark.index || over.aborted;
+  }
+
   /** Null if the database and this log share one history; otherwise a message for the operator: the problem and the remedy. */
   #checkMark(mark: MaterializedMark): string | null {
     const { raft } = this.#options;
     const { firstIndex, commitIndex } = raft.status();
     if (mark.index + 1 < firstIndex)
       return (
-        `the database contains the log up to ${mark.index}, but the log of this node begins at ${firstIndex}: restore a newer backup of the ` +
-        `database, or add --archive to the restore. If there is neither: ${recoverSteps}`
+        `the database contains the log up to ${mark.index}, but the log of this node begins at ${firstIndex}, and its archive ` +
+        `lacks the rest: restore a newer backup of the database, or add another archive to the restore with --archive. If there is neither: ${recoverSteps}`
       );
     if (mark.index > commitIndex)
       return `the database contains the log up to ${mark.index}, but this cluster has committed only ${commitIndex}: ${otherHistory}`;
@@ -308,8 +340,7 @@ export class Materializer {
     if (known !== undefined) return known;
     const entry = raft.entries(index, 1)[0];
     assert(entry?.index === index, `entry ${index} is applied, but neither in the database nor in the log`);
-    const { term, kind, data } = entry;
-    return new LoggedEntry({ index, term, data: kind === 'command' ? data : null });
+    return LoggedEntry.of(entry);
   }
 
   #advance(index: LogIndex): void {

@@ -1,3 +1,4 @@
+import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Clock } from '../clock.ts';
 import type { BackupNote, BackupState, NodeReport } from '../node-service.ts';
 
@@ -53,10 +54,7 @@ export class BackupWatch {
       index,
       ageSeconds: Math.max(0, Math.floor((this.#options.clock.nowMs() - atMs) / 1_000)),
       logs: nodesWhere(({ firstIndex }) => firstIndex <= index + 1),
-      // The log must go on where the archive ends.
-      archives: nodesWhere(
-        ({ archived, firstIndex }) => archived !== null && archived.from <= index + 1 && firstIndex <= archived.to + 1,
-      ),
+      archives: nodesWhere((report) => firstArchivedIndex(report) <= index + 1),
     };
   }
 
@@ -64,6 +62,21 @@ export class BackupWatch {
     this.#last = note;
     this.#options.file?.write(note);
   }
+}
+
+/** The entry from which on a node has all, in its archive and its log. */
+export function firstKeptIndex(report: Report): LogIndex {
+  return Math.min(report.firstIndex, firstArchivedIndex(report)) as LogIndex;
+}
+
+/** An archive counts only if the log goes on where it ends. */
+function firstArchivedIndex({ archived, firstIndex }: Report): number {
+  return archived !== null && firstIndex <= archived.to + 1 ? archived.from : Infinity;
+}
+
+export function backupWarning(state: BackupState | null): string | null {
+  if (state === null || state.logs.length + state.archives.length > 0) return null;
+  return 'no log or archive reaches back to the last backup, so later mutations would be lost with the database: make a backup';
 }
 
 function isNewer(note: BackupNote, known: BackupNote | null): boolean {

@@ -36,7 +36,8 @@ export async function prepareFolder(options: PrepareOptions, say: (line: string)
   const dataFolder = resolve(options.dataFolder);
   const { fresh } = options;
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
-  const { databaseUrl, tokenRoles, jsonWebTokens, pages, schema: ownSchema } = await checkNodes(outline, options);
+  const config = await checkNodes(outline, options);
+  const { databaseUrl, tokenRoles, jsonWebTokens, pages, pictures, schema: ownSchema } = config;
   // For clients that `up` runs itself, and never written anywhere. Null: the nodes need no tokens.
   const isOpen = tokenRoles === null && jsonWebTokens === null && !ownSchema.accounts;
   const token = isOpen ? null : randomBytes(32).toString('base64url');
@@ -49,6 +50,7 @@ export async function prepareFolder(options: PrepareOptions, say: (line: string)
   await refuseTakenPorts(isRemoved ? outline : [...withoutRemoved(outline), ...planAdded(outline)]);
   if (fresh) await refuseOwnedDatabase({ databaseUrl, dataFolder });
   updateClient();
+  if (fresh && pictures) await (await import('../picture-store.ts')).releaseStore(pictures.store, dataFolder);
   if (isInterrupted && !fresh)
     say('An earlier start with --fresh was interrupted. The rest of its data is removed now.');
   const plan = inFolder(dataFolder, () => {

@@ -349,6 +349,11 @@ export class LoggedEntry implements AppliedEntry {
   readonly data: Uint8Array | null;
   #payload: LogPayload | null = null;
 
+  /** Of an entry of the log or the archive. Only a command has a payload. */
+  static of(entry: Pick<LoggedEntry, 'index' | 'term' | 'data'> & { readonly kind: string }): LoggedEntry {
+    return new LoggedEntry(entry.kind === 'command' ? entry : { ...entry, data: null });
+  }
+
   constructor({ index, term, data }: Pick<LoggedEntry, 'index' | 'term' | 'data'>) {
     this.index = index;
     this.term = term;

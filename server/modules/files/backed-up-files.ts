@@ -1,28 +1,43 @@
 /** How `backup`, `restore` and `undelete` carry files. Smaller sizes are left out, since nodes make them again. */
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { Client } from '#server/client/client.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { addBackupFile, emptyBackupFile, hasBackupFile, readBackupFile } from '#server/store/backup-files.ts';
+import { checkRoomFor } from '#server/store/backup-room.ts';
 import { openBackupRows, type BackupRows } from '#server/store/backup-rows.ts';
 import { sendPartsAgain, sendPictureAgain, takeDownAgain } from './exported-files.ts';
 import { inParts } from './in-parts.ts';
 import { RescuedFiles, type LeftOutFile } from './rescued-files.ts';
+import { FolderStore } from './store/folder-store.ts';
 import type { ObjectStore, ReadParts } from './store/object-store.ts';
 import { contentOf, isTakenDown, filePath, filesIn, fileEntityType, lossNoteName } from './stored-files.ts';
 
 const failuresInRowMax = 3;
+const filesTriedMax = 100;
 
 /** Finds the bytes of a file by the name of its object. Null: it is missing. */
 export type FileSource = (name: string) => Promise<ReadParts | null>;
 
-/** `store`: for files that the backup lacks, such as those of later commits in the archive. */
-export function fromBackup(backup: string, store: ObjectStore): FileSource {
-  const stored = fromStore(store);
-  return async (name) => (hasBackupFile(backup, name) ? () => readBackupFile(backup, name) : stored(name));
+/** The files of daily backups are beside them, in this folder. It has the form of a store, so it holds each file once. */
+export function sharedFilesOf(backup: string): string {
+  return join(dirname(backup), 'stored-files');
 }
 
-/** A file of a backup whose bytes were not copied. */
+function isShared(backup: string, name: string): boolean {
+  return existsSync(join(sharedFilesOf(backup), name));
+}
+
+/** `store`: for files that the backup lacks, such as those of later commits in the archive. */
+export function fromBackup(backup: string, store: ObjectStore): FileSource {
+  const [shared, stored] = [fromStore(new FolderStore(sharedFilesOf(backup))), fromStore(store)];
+  return async (name) =>
+    hasBackupFile(backup, name) ? () => readBackupFile(backup, name) : ((await shared(name)) ?? stored(name));
+}
+
+/** A file of a backup whose bytes were not copied, or not yet. */
 export interface MissingFile {
   readonly id: EntityId;
   readonly address: string;
@@ -35,14 +50,16 @@ export interface MissingFile {
 /**
  * Adds the files in the object store to the backup of their graph, and returns those that are missing. `readNow` reads entities
  * of the running graph. A file that was removed there meanwhile is not missing: the backup keeps only its path.
+ * `shared`: the store of `sharedFilesOf`, if they go there.
  */
 export async function backUpFiles(
   backup: string,
-  store: ObjectStore,
+  { store, shared }: { readonly store: ObjectStore; readonly shared: ObjectStore | null },
   readNow: (ids: readonly EntityId[]) => Promise<ReadonlyMap<EntityId, Properties>>,
 ): Promise<readonly MissingFile[]> {
-  const lacking = await copyFiles(backup, fromStore(store), (name, read) =>
-    addBackupFile(backup, name, inParts(read())),
+  const files = filesOf(backup).filter(({ name }) => !shared || !isShared(backup, name));
+  const lacking = await copyFiles(files, fromStore(store), (name, read) =>
+    shared ? shared.put(name, () => besideBackup(backup, read)) : addBackupFile(backup, name, inParts(read())),
   );
   // If the database no longer answers, the backup is needed most.
   const present = lacking.length === 0 ? null : await readNow(lacking.map(({ id }) => id)).catch(() => null);
@@ -56,17 +73,36 @@ export async function backUpFiles(
   return withKnownLosses(missing, store);
 }
 
+/** Files leave room for the next backup, since its graph matters more. */
+async function* besideBackup(backup: string, read: ReadParts): AsyncGenerator<Uint8Array> {
+  const { size } = statSync(backup);
+  for await (const part of read()) {
+    checkRoomFor(backup, size + part.length);
+    yield part;
+  }
+}
+
+async function has(store: ObjectStore, name: string): Promise<boolean> {
+  const found = await store.get(name);
+  found?.body.destroy();
+  return found !== null;
+}
+
+/** Whether a store has one of the first files of this graph, and so is that of its cluster. */
+export async function hasFilesOf(graph: string, store: ObjectStore): Promise<boolean> {
+  for (const { name } of filesOf(graph).take(filesTriedMax)) if (await has(store, name)) return true;
+  return false;
+}
+
 /** A note counts only while the store says that it lacks the file. If the store fails, none does. */
 async function withKnownLosses(missing: readonly MissingFile[], store: ObjectStore): Promise<readonly MissingFile[]> {
-  const has = async (name: string): Promise<boolean> => {
-    const found = await store.get(name);
-    found?.body.destroy();
-    return found !== null;
-  };
   const checked: MissingFile[] = [];
   try {
     for (const file of missing)
-      checked.push({ ...file, isKnownLoss: (await has(lossNoteName(file.name))) && !(await has(file.name)) });
+      checked.push({
+        ...file,
+        isKnownLoss: (await has(store, lossNoteName(file.name))) && !(await has(store, file.name)),
+      });
     return checked;
   } catch (error) {
     return nullIfStoreFails(error) ?? missing;
@@ -75,48 +111,57 @@ async function withKnownLosses(missing: readonly MissingFile[], store: ObjectSto
 
 /**
  * Fills the store of a restored graph, and returns the files that it could not copy. Each that was not found gets a note in the store, for later
- * backups. The graph stays as it is, so a file works again if its bytes turn up.
+ * backups. The graph stays as it is, so a file works again if its bytes turn up. `original`: the store for files that the backup lacks.
  */
 export async function fillStore(
-  graph: string,
-  source: FileSource,
   store: ObjectStore,
+  { backup, graph, original = store }: Record<'backup' | 'graph', string> & { readonly original?: ObjectStore },
 ): Promise<readonly MissingFile[]> {
+  const source = fromBackup(backup, original);
   const lost: string[] = [];
   const noting: FileSource = async (name) => {
     const read = await source(name);
     if (read === null) lost.push(name);
     return read;
   };
-  const missing = await copyFiles(graph, noting, store.put.bind(store));
+  const missing = await copyFiles(filesOf(graph), noting, async (name, read) => {
+    // A file that the backup lacks may have been found in this very store.
+    if (original !== store || isShared(backup, name) || hasBackupFile(backup, name)) await store.put(name, read);
+  });
   const note = Buffer.from('A restore has not found this file.\n');
   for (const name of lost) if ((await store.put(lossNoteName(name), note).catch(nullIfStoreFails)) === null) break;
   return missing;
 }
 
-/** Copies the stored objects of the graph in a SQLite file, one at a time. Returns those that it could not copy. */
-async function copyFiles(
-  graph: string,
-  source: FileSource,
-  put: (name: string, read: ReadParts) => Promise<void>,
-): Promise<readonly MissingFile[]> {
+/** The files of the graph in a SQLite file that have an object in the store. */
+export function* filesOf(graph: string): Generator<MissingFile> {
   const rows = openBackupRows(graph);
-  const missing: MissingFile[] = [];
-  let failures = 0;
   try {
     for (let key = rows.keyAfter(fileEntityType, ''); key !== null; key = rows.keyAfter(fileEntityType, key)) {
       const entity = entityIn(rows, key);
       const content = entity && contentOf(key, entity);
-      if (entity === null || content?.kind !== 'large') continue;
-      const read = failures < failuresInRowMax ? await source(content.name) : null;
-      const isCopied = read !== null && (await put(content.name, read).catch(nullIfStoreFails)) !== null;
-      if (read !== null) failures = isCopied ? 0 : failures + 1;
-      if (!isCopied) missing.push({ id: entity.id, address: filePath(key), name: content.name });
+      if (entity && content?.kind === 'large') yield { id: entity.id, address: filePath(key), name: content.name };
     }
-    return missing;
   } finally {
     rows.close();
   }
+}
+
+/** Copies these files, one at a time. Returns those that it could not copy. */
+async function copyFiles(
+  files: Iterable<MissingFile>,
+  source: FileSource,
+  put: (name: string, read: ReadParts) => Promise<void>,
+): Promise<readonly MissingFile[]> {
+  const missing: MissingFile[] = [];
+  let failures = 0;
+  for (const file of files) {
+    const read = failures < failuresInRowMax ? await source(file.name) : null;
+    const isCopied = read !== null && (await put(file.name, read).catch(nullIfStoreFails)) !== null;
+    if (read !== null) failures = isCopied ? 0 : failures + 1;
+    if (!isCopied) missing.push(file);
+  }
+  return missing;
 }
 
 interface Sending {

@@ -1,4 +1,6 @@
+import { stat } from 'node:fs/promises';
 import type { KeyWatch, LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
+import type { PictureStoreLocation } from '#server/config/config.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { pictureSizes } from './picture-sizes.ts';
 import type { ObjectStore } from './store/object-store.ts';
@@ -67,6 +69,15 @@ export function urgentRemoval(leader: LeaderTools & KeyWatch, store: Pick<Object
     }
   };
   return { name: 'files that were taken down', firstMs: pauseMs, retryMs: pauseMs, run };
+}
+
+/** Names this cluster in a store that names none, before a copy can. A missing folder is left to the first upload. */
+export function storeClaim(location: PictureStoreLocation, store: { claim(): Promise<void> }): LeaderTask {
+  const run = async (): Promise<number> => {
+    if (location.kind !== 'folder' || (await stat(location.path).catch(() => null))) await store.claim();
+    return lookMs;
+  };
+  return { name: 'the cluster of the store', firstMs: 0, retryMs: lookMs / 60, run };
 }
 
 /** `forget` gets the tombstones whose objects are gone. */

@@ -1,13 +1,16 @@
 /** Checks whether a node can take files, for `doctor` and for the health of a running node. */
 import { randomUUID } from 'node:crypto';
 import { text } from 'node:stream/consumers';
+import { clusterIn } from '#consensus/driver/identity.ts';
 import type { Config, PictureStoreLocation } from '#server/config/config.ts';
 import { describePictureStore } from '#server/config/picture-settings.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { tryDecoder } from './decoder.ts';
 import { DiskSpace } from './store/disk-space.ts';
 import { tryFolder } from './store/folder-store.ts';
+import type { ObjectStore } from './store/object-store.ts';
 import { openObjectStore } from './store/open-object-store.ts';
+import { describeOwner, ownerOf } from './store/store-owner.ts';
 import { plainFileKinds, storedKinds } from './stored-files.ts';
 
 export interface HealthCheck {
@@ -36,7 +39,7 @@ export function healthChecks(
   if (stored.length === 0) return [];
   const ofDecoder = stored.every(({ kind }) => plainFileKinds.has(kind)) ? [] : [decoderCheck];
   const ofDisk = dataFolder === undefined ? [] : [diskCheck(new DiskSpace(config))];
-  if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store), ...ofDisk];
+  if (pictures !== undefined) return [...ofDecoder, storeCheck(pictures.store, dataFolder), ...ofDisk];
   const own = stored.map(({ name }) => name).filter((name) => !(schema.social && builtInProperties.has(name)));
   return [...ofDecoder, ...(own.length === 0 ? [] : [missingStore(own)]), ...ofDisk];
 }
@@ -66,12 +69,21 @@ function missingStore(properties: readonly string[]): HealthCheck {
   };
 }
 
-function storeCheck(location: PictureStoreLocation): HealthCheck {
-  const tryStore = location.kind === 'folder' ? () => tryFolder(location.path) : bucketProbe(location);
+function storeCheck(location: PictureStoreLocation, dataFolder: string | undefined): HealthCheck {
+  const store = openObjectStore(location, (cause) => {
+    throw cause;
+  });
+  const probe = location.kind === 'folder' ? () => tryFolder(location.path) : bucketProbe(store);
+  const tryStore = async (): Promise<void> => {
+    await probe();
+    const own = dataFolder === undefined ? null : clusterIn(dataFolder);
+    const owner = own && (await ownerOf(store));
+    if (owner !== null && owner !== own?.id) throw new Error(describeOwner(owner));
+  };
   return {
     part: 'store',
     message: 'the store of large pictures cannot be written or read',
-    advice: 'check INSTAFACE_PICTURE_STORE, its rights and its free space',
+    advice: 'check INSTAFACE_PICTURE_STORE, its rights, its free space, and that no other cluster has it',
     run: () =>
       tryStore().then(
         () => null,
@@ -81,11 +93,8 @@ function storeCheck(location: PictureStoreLocation): HealthCheck {
 }
 
 /** Returns a function that writes, reads and removes an object. The name stays, so failed removals leave only one. */
-function bucketProbe(location: PictureStoreLocation): () => Promise<void> {
+function bucketProbe(store: ObjectStore): () => Promise<void> {
   const name = `.probe-${randomUUID()}`;
-  const store = openObjectStore(location, (cause) => {
-    throw cause;
-  });
   return async () => {
     await store.put(name, Buffer.from(name));
     try {

@@ -3,7 +3,7 @@ import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import type { Module } from '../module.ts';
 import { followFiles } from './evaluate-files.ts';
 import { keepFileAddresses } from './keep-addresses.ts';
-import { objectRemoval, fileExpiry, urgentRemoval } from './file-expiry.ts';
+import { objectRemoval, fileExpiry, storeClaim, urgentRemoval } from './file-expiry.ts';
 import { detailsResolvers, fileResolvers, withFileDetails } from './file-fields.ts';
 import { fileOperations } from './file-operations.ts';
 import { FileRoutes } from './file-routes.ts';
@@ -45,7 +45,8 @@ export const files: Module = {
   leaderTasks: (leader, { config, log }) => {
     if (!config.pictures) return [fileExpiry(leader)];
     const { store } = storageOf(config, log);
-    return [fileExpiry(leader), objectRemoval(leader, store, config.archive?.keptHours), urgentRemoval(leader, store)];
+    const removals = [objectRemoval(leader, store, config.archive?.keptHours), urgentRemoval(leader, store)];
+    return [fileExpiry(leader), ...removals, storeClaim(config.pictures.store, store)];
   },
   open: (host) => new FileRoutes(host),
 };

@@ -1,8 +1,9 @@
 import { ArchiveError } from '#consensus/storage/archive-format.ts';
 import { readArchive, segmentsOf } from '#consensus/storage/archive-reader.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { changedKey, type CommandRecord, type Effect } from '#server/graph/payload/log-payload.ts';
-import { logged, type LogPoint } from './replay.ts';
+import { archivesIn, type LogPoint } from './replay.ts';
 
 export interface CommitFilter {
   readonly archive: string;
@@ -31,7 +32,7 @@ interface FoundCommit {
 export async function* findCommits(filter: CommitFilter): AsyncGenerator<FoundCommit | ArchiveError> {
   const { deletions = false, since, until } = filter;
   const id = filter.entity === undefined ? null : decodeGlobalId(filter.entity, '--entity').id;
-  const segments = await segmentsOf(filter.archive, filter.cluster);
+  const segments = await segmentsOf(archivesIn(filter.archive), filter.cluster);
   const unfinished = new UnfinishedDeletions();
   for await (const entry of readArchive(
     segments,
@@ -41,7 +42,7 @@ export async function* findCommits(filter: CommitFilter): AsyncGenerator<FoundCo
       yield entry;
       continue;
     }
-    const { index, payload } = logged(entry);
+    const { index, payload } = LoggedEntry.of(entry);
     if (payload?.kind !== 'mutations' || (since?.kind === 'time' && payload.time < since.ms)) continue;
     if (until !== undefined && (until.kind === 'time' ? payload.time > until.ms : index > until.index)) return;
     const effects = payload.records

@@ -1,16 +1,17 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Entry, NodeId, Term } from '#consensus/core/types.ts';
+import type { NodeId, Term } from '#consensus/core/types.ts';
 import { ArchiveError, listSegments, type ArchivedSegment } from '#consensus/storage/archive-format.ts';
 import { readArchive, segmentsOf } from '#consensus/storage/archive-reader.ts';
+import { ownArchive } from '#server/config/archive-settings.ts';
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { GraphStore, MaterializedMark } from '#server/graph/store-port.ts';
 import { lastMutationOf } from '#server/store/backup-rows.ts';
 import { markOfBackup, restoreStore } from '#server/store/backup-store.ts';
 import { commandOptions, openStore } from '#server/store/open-store.ts';
 import { openRecoveredStore } from '#server/store/recovered-store.ts';
-import { refused } from '../recover.ts';
+import { nodeFoldersIn, refused } from '../recover.ts';
 
 /** A point in the log. */
 export type LogPoint =
@@ -20,6 +21,7 @@ export type LogPoint =
 export interface Replay {
   /** A backup. It is not changed. */
   readonly file: string;
+  /** An archive, or a data folder whose nodes have theirs. */
   readonly archive: string;
   /** The last commit that is included. `end` is the last one in the archive. */
   readonly until: LogPoint | { readonly kind: 'end' };
@@ -49,9 +51,21 @@ export async function withReplayed<Result>(replay: Replay, act: (file: string) =
 }
 
 async function segmentsFor({ archive, until }: Replay, cluster: string): Promise<readonly ArchivedSegment[]> {
-  if (until.kind !== 'end' || !existsSync(join(archive, cluster))) return segmentsOf(archive, cluster);
+  const folders = archivesIn(archive);
+  if (until.kind !== 'end' || !hasArchiveOf(archive, cluster)) return segmentsOf(folders, cluster);
   // All segments of an idle cluster may have expired. Its folder still shows that this is the right archive.
-  return (await listSegments(archive)).filter((segment) => segment.cluster === cluster);
+  const all = await Promise.all(folders.map(listSegments));
+  return all.flat().some((segment) => segment.cluster === cluster) ? segmentsOf(folders, cluster) : [];
+}
+
+/** The archives of the nodes in a data folder. Any other folder stands for itself. */
+export function archivesIn(folder: string): readonly string[] {
+  const own = nodeFoldersIn(folder).map((node) => join(node, ownArchive));
+  return own.some(existsSync) ? own.filter(existsSync) : [folder];
+}
+
+export function hasArchiveOf(folder: string, cluster: string): boolean {
+  return archivesIn(folder).some((archive) => existsSync(join(archive, cluster)));
 }
 
 async function replayInto(url: string, segments: readonly ArchivedSegment[], replay: Replay): Promise<void> {
@@ -82,7 +96,7 @@ async function checkHistory(
     );
   for await (const entry of readArchive(segments, last.index ?? mark.index)) {
     if (entry instanceof ArchiveError) continue;
-    const { index, term, payload } = logged(entry);
+    const { index, term, payload } = LoggedEntry.of(entry);
     if (index > mark.index) return;
     // Two histories can have the same terms, but hardly the same times.
     if ((index === mark.index && term !== mark.term) || (index === last.index && payload?.time !== last.time))
@@ -104,7 +118,7 @@ async function* entriesUntil(
   if (isReached()) return;
   for await (const found of readArchive(segments, mark.index + 1)) {
     if (found instanceof ArchiveError) throw found;
-    const entry = logged(found);
+    const entry = LoggedEntry.of(found);
     // Only a later commit proves that none before the time is missing.
     if (until.kind === 'time' && entry.payload !== null && entry.payload.time > until.ms) return;
     yield entry;
@@ -134,8 +148,4 @@ async function write(store: GraphStore, mark: MaterializedMark, all: AsyncIterab
     [after, bytes] = [entry.index, 0];
   }
   await store.materialize({ ...claim, after, entries });
-}
-
-export function logged({ index, term, kind, data }: Entry): LoggedEntry {
-  return new LoggedEntry({ index, term, data: kind === 'command' ? data : null });
 }

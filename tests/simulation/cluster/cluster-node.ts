@@ -284,6 +284,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     behindBytesMax: 1_000_000,
     retainedEntries,
     retainedBytes: 10_000_000,
+    archiveBytesMax: 0,
     batchCommandsMax,
     batchBytesMax: 100_000,
     queueCommandsMax: 1_000,
