@@ -87,9 +87,12 @@ withSchemaOptions(program.command('up'))
   .option('--bot-rate <rate>', 'mutations per second of the bot', wholeNumber(1, 500), 5)
   .addOption(linkPageOption())
   .addOption(signInByLinkOption())
-  .option('--bot', 'start the bot, which invents people (default: only if the data began as the demo graph)')
+  .option('--bot', 'start the bot, which invents people (default: only in the folder of a demo)')
   .option('--no-bot', 'do not start the bot')
-  .option('--demo', 'create the demo graph if there are no people (default: unless you have a schema or --database)')
+  .option(
+    '--demo',
+    'create the demo graph if there are no people (default: in a new folder, without a schema or --database)',
+  )
   .option('--no-demo', 'do not create the demo graph')
   .addOption(noJobsOption())
   .option('--no-restart', 'do not restart nodes that end')

@@ -1,19 +1,19 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { refusedChange } from '#server/checks/changes/schema-finding.ts';
-import { healthAt } from '#server/client/node-health.ts';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
-import type { FolderLock } from '#server/node/folder-lock.ts';
+import { inFolder, type FolderLock } from '#server/node/folder-lock.ts';
+import { isUnused } from '#server/node/remove-data.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process/stop-signals.ts';
 import { ownProgram, workingFolderOf } from '#server/config/program-folder.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
-import { writeWhole } from './cluster-plan.ts';
+import { isDemo, markDemo } from './demo-folder.ts';
 import { loadDevelopmentSecrets } from './development-secrets.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
+import type { NodeProcessOptions } from './node-process.ts';
 import { prepareFolder, type PrepareOptions } from './prepare-folder.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -23,10 +23,10 @@ const startingFresh =
   'If you do not need the stored data, start again with --fresh, which deletes all of it: `npm start -- --fresh`, or `npx instaface up --fresh`.';
 
 export interface UpCommand extends PrepareOptions {
-  /** Undefined: only if the data began as the demo graph, and still is a demo. */
+  /** Undefined: only in the folder of a demo. */
   readonly bot?: boolean;
   readonly botRate: number;
-  /** Undefined: only without a schema and a database of the user. A graph that has people never gets it. */
+  /** Undefined: the same. A graph that has people never gets it. */
   readonly demo?: boolean;
   readonly restart: boolean;
   /** Whether the nodes follow the types and functions of the app. Undefined: as `isWatchUsual` says. */
@@ -43,9 +43,12 @@ export async function up(command: UpCommand): Promise<void> {
   // Writing to a closed terminal fails. That must not end this process before the nodes are stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   for (const line of loadDevelopmentSecrets(workingFolderOf(process.env), process.env)) say(line);
+  const isNew = command.fresh || inFolder(command.dataFolder, () => isUnused(command.dataFolder));
   const { plan, lock, token, ownSchema, pages } = await prepareFolder(command, say);
   const { path, workingFolder } = ownSchema;
   const hasUsers = ownSchema.social;
+  const isOfApp = path !== null || command.databaseUrl !== null;
+  markDemo(command.dataFolder, { isOfApp, begins: isNew && command.demo !== false });
   if (path !== null)
     say(
       `The types of ${relative(workingFolder, path)} ${hasUsers ? 'are added' : 'take the place of users and statuses'}.`,
@@ -56,16 +59,9 @@ export async function up(command: UpCommand): Promise<void> {
     // For nodes that are added later.
     process.env['INSTAFACE_JOBS'] = '0';
   }
-  const kept = planStart(plan).map((node) => ({ ...node, env: { ...shareOfEach(plan.length), ...node.env } }));
   const leftOut = leftOutOf(ownSchema);
   if (leftOut !== null) say(leftOut);
-  const onRemoved = (id: string): void => noteRemoved(command.dataFolder, id);
-  const supervisor = new Supervisor(kept, { restart: command.restart, say, onRemoved });
-  for (const { id } of plan)
-    if (kept.every((node) => node.id !== id))
-      say(`${id} was removed from the cluster, so it is not started. \`add ${id}\` adds it again.`);
-  const notPlanned = describeNotPlanned(plan);
-  if (notPlanned !== null) say(notPlanned);
+  const supervisor = supervise(plan, command, say);
   const helpers: ChildProcess[] = [];
   const stopped = stopOnSignal(supervisor, helpers, lock, say);
   const switchFlags = { accounts: command.accounts, social: command.social };
@@ -88,13 +84,10 @@ export async function up(command: UpCommand): Promise<void> {
     for (const line of new Set(supervisor.nodes.flatMap((node) => node.rightsLoggedSince(performance.timeOrigin))))
       say(`Warning: ${line}`);
     if (command.watch ?? isWatchUsual(command)) follower.start();
-    if (hasUsers && !isHeld) {
-      const mayBeDemo = path === null && command.databaseUrl === null;
-      // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
-      const isDemo = await Promise.race([prepareDemo(command, { mayBeDemo, urls, token }, say), stopped.done]);
-      if ((command.bot ?? isDemo === true) && !stopped.asked())
-        helpers.push(startBot(urls, command.botRate, token, say));
-    }
+    // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
+    const wantsBot =
+      hasUsers && !isHeld && (await Promise.race([prepareDemo(command, urls, token, say), stopped.done]));
+    if (wantsBot === true && !stopped.asked()) helpers.push(startBot(urls, command.botRate, token, say));
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();
@@ -110,6 +103,19 @@ export async function up(command: UpCommand): Promise<void> {
   stopFollowing();
   if (signal === null) process.exit(0);
   endBySignal(signal);
+}
+
+/** Returns the supervisor of the nodes that are still members, and names the others. */
+function supervise(plan: readonly NodeProcessOptions[], command: UpCommand, say: Say): Supervisor {
+  const kept = planStart(plan).map((node) => ({ ...node, env: { ...shareOfEach(plan.length), ...node.env } }));
+  const onRemoved = (id: string): void => noteRemoved(command.dataFolder, id);
+  const supervisor = new Supervisor(kept, { restart: command.restart, say, onRemoved });
+  for (const { id } of plan)
+    if (kept.every((node) => node.id !== id))
+      say(`${id} was removed from the cluster, so it is not started. \`add ${id}\` adds it again.`);
+  const notPlanned = describeNotPlanned(plan);
+  if (notPlanned !== null) say(notPlanned);
+  return supervisor;
 }
 
 /** Not with a database elsewhere, which others may use too, nor in CI, where nobody edits and a restart would disturb tests. */
@@ -129,23 +135,11 @@ function shareOfEach(nodes: number): Readonly<Record<string, string>> {
   };
 }
 
-/** Writes the demo graph if that is wanted. Resolves to whether the folder is a demo's: its file `demo` names the cluster that began so. */
-async function prepareDemo(
-  { dataFolder, demo }: UpCommand,
-  {
-    mayBeDemo,
-    token,
-    urls,
-  }: { readonly mayBeDemo: boolean; readonly urls: readonly string[]; readonly token: string | null },
-  say: Say,
-): Promise<boolean> {
-  const file = join(dataFolder, 'demo');
-  const cluster = (await healthAt(urls[0] ?? '', demoTimeoutMs))?.['cluster'];
-  if ((demo ?? mayBeDemo) && (await seed(urls, token))) {
-    if (mayBeDemo) writeWhole(file, String(cluster));
-    say('The demo graph was created.');
-  }
-  return mayBeDemo && existsSync(file) && readFileSync(file, 'utf8') === cluster;
+/** Writes the demo graph if that is wanted. Resolves to whether the bot is wanted. */
+async function prepareDemo(command: UpCommand, urls: readonly string[], token: string | null, say: Say) {
+  const isUsual = await isDemo(command.dataFolder, urls[0] ?? '');
+  if ((command.demo ?? isUsual) && (await seed(urls, token))) say('The demo graph was created.');
+  return command.bot ?? isUsual;
 }
 
 async function seed(urls: readonly string[], token: string | null): Promise<boolean> {

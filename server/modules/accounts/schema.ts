@@ -18,7 +18,7 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
     stateText(person.type, freeName('AccountState', known)),
     linksText(person, session),
     openIdText(person, session),
-    deletionText,
+    leavingText,
   ];
   for (const definition of parse(texts.join(''), { noLocation: true }).definitions) {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
@@ -28,8 +28,10 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   return { ...schema, definitions: known.all };
 }
 
-const deletionText = `
+const leavingText = `
   type Mutation {
+    "Ends the session of one device: its token and its renewal."
+    signOut("The renewal of that session." renewal: String!): Boolean
     "Deletes one's own person and account, if the rules allow that. It needs one proof: the password, a passkey, or an answer of the provider. People without a password need none for 5 minutes after \`signInWithLink\`."
     deleteAccount(
       "The own password."
@@ -182,8 +184,6 @@ function operationsText(person: PersonOperations, session: string): string {
         "The new one, with 8 to 256 characters."
         next: String!
       ): ${session}
-      "Ends the session of one device: its token and its renewal."
-      signOut("The renewal of that session." renewal: String!): Boolean
       "Ends all of one's own sessions, also this one, on all nodes."
       signOutEverywhere: Boolean
       "What \`navigator.credentials\` needs: to sign in with a passkey, or, with the own password, to create one."
