@@ -11,7 +11,7 @@ const typesWith = (rule: string) => `
   type Group @entity @right(name: "member", who: ["members", "subgroups+(isActive: true).members"]) {
     isActive: Boolean! @default(value: true) @index
     members: [Person!]!
-    subgroups: [Group!]!
+    subgroups: [Group!]! @association
     twin: Group
   }
   type Folder @entity { parent: Folder, admins: [Person!]!, banned: [Person!]! }
@@ -20,11 +20,11 @@ const typesWith = (rule: string) => `
 const longest = `group.${'twin(isActive: true).'.repeat(4)}subgroups+(isActive: true).members`;
 const cases = [
   ['@access(read: ["folder.parent+.admins"])', ['admin']],
-  ['@deny(read: ["folder.parent+.banned"])', ['admin', 'member', 'stranger']],
+  ['@access(read: ["everybody"]) @deny(read: ["folder.parent+.banned"])', ['admin', 'member', 'stranger']],
   ['@access(read: ["may(member, group)"])', ['member']],
-  ['@deny(read: ["may(member, group)"])', ['admin', 'banned', 'stranger']],
+  ['@access(read: ["everybody"]) @deny(read: ["may(member, group)"])', ['admin', 'banned', 'stranger']],
   [`@access(read: ["${longest}"])`, ['member']],
-  [`@deny(read: ["${longest}"])`, ['admin', 'banned', 'stranger']],
+  [`@access(read: ["everybody"]) @deny(read: ["${longest}"])`, ['admin', 'banned', 'stranger']],
 ] as const;
 
 /** A document lies 8 folders below the root. The member is 8 groups below its group. */

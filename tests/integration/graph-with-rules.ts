@@ -1,6 +1,7 @@
 import { onTestFinished } from 'vitest';
 import type { StartOptions } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { withIntentions } from '#tests/support/intentions.ts';
 
 const person =
   'type Person @entity(key: "name", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) { name: String! }';
@@ -8,7 +9,7 @@ const person =
 const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
 const operationsPerBatch = 250;
 
-/** A node in the process of the test, with the type `Person` and these others. */
+/** A node in the process of the test, with the type `Person` and these others. Their escalations are accepted. */
 export async function startWithRules(types: string, options: Pick<StartOptions, 'data' | 'env' | 'log'> = {}) {
   const storage = options.data === undefined ? { memory: true } : { data: options.data };
   const graph = await startPatiently({
@@ -16,7 +17,7 @@ export async function startWithRules(types: string, options: Pick<StartOptions, 
     env: options.env,
     log: options.log,
     social: false,
-    schema: `${person} ${types}`,
+    schema: withIntentions(`${person} ${types}`, { social: false }),
   });
   onTestFinished(() => graph.stop());
   const write = async (...operations: readonly object[]): Promise<readonly string[]> =>

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
 import { appWith, change } from '#tests/functions/app-with-functions.ts';
+import { withIntentions } from '#tests/support/intentions.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { archiveSite } from '#tests/support/archive-site.ts';
@@ -65,7 +66,7 @@ const people = (count: number): string[] => Array.from({ length: count }, (_, nt
 /** A backed-up graph. An entity is `Type name`, and an association `from type to`. */
 async function graphWith(entities: readonly string[], associations: readonly string[]) {
   const site = archiveSite();
-  const { graph } = await appWith(schema, {}, { data: join(site.folder, 'data'), port: 0 });
+  const { graph } = await appWith(withIntentions(schema, {}), {}, { data: join(site.folder, 'data'), port: 0 });
   const batch = async (operations: readonly object[]) => {
     const text = '($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
     return (await change<{ batch: { ids: string[] } }>(graph, text, { operations })).batch.ids;

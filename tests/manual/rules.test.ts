@@ -25,7 +25,7 @@ describePage('docs/reference/rules.md', (page) => {
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
   });
 
-  test('warns that admins can take a club from its owner', async () => {
+  test('refuses a schema in which admins can take a club from its owner', async () => {
     const machine = await newMachine();
     machine.write(
       'instaface.graphql',
@@ -40,7 +40,7 @@ describePage('docs/reference/rules.md', (page) => {
         owner: Person! @association(type: "ownedby", inverse: "owns")
       }`,
     );
-    expect(await machine.run('instaface check --no-social 2>&1')).toContain(page.take('may change Club.owner'));
+    expect(await machine.run('instaface check --no-social 2>&1 || true')).toContain(page.take('may change Club.owner'));
   });
 
   test('lets only the members of a team post there, keeps its owner, and says why', async () => {

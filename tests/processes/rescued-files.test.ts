@@ -155,9 +155,10 @@ test('files that are removed during a backup fail neither it nor its restore', a
 
 test("a person's download has the files that they may read, each once, and names those that are gone", async () => {
   const { folder } = archiveSite();
+  const isMeant = '@intended(who: "everybody", may: ["download it"])';
   const schema = `extend schema @strict
     type Person @entity(key: "name") @subject @access(read: ["self"], write: ["self"]) {
-      name: String! note: String face: PrivatePicture scans: [File!] dossier: File @access(read: [], write: []) }`;
+      name: String! note: String face: PrivatePicture scans: [File!] ${isMeant} dossier: File @access(read: [], write: []) ${isMeant} }`;
   await using graph = await start({ ...appWith(), schema, data: join(folder, 'data') });
   const lost = await send(graph, 1);
   rmSync(join(folder, 'data', 'graph.db.pictures'), { recursive: true });

@@ -7,7 +7,7 @@ import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 
 const schemaWith = (ofClub: string) => ({
-  text: `type Person @entity(key: "handle") @subject { handle: String! @index isStaff: Boolean @index }
+  text: `extend schema @strict type Person @entity(key: "handle") @subject { handle: String! @index isStaff: Boolean @index }
     type Club @entity ${ofClub} {
       isOpen: Boolean @index
       owner: Person @association(type: "ownedby", inverse: "owns")

@@ -15,9 +15,9 @@ import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const schemaWith = ({ ofClub = '', ofSeats = '', ofSeat = '', more = '' }) => `
+const schemaWith = ({ ofClub = '', ofSeats = '', ofSeat = '', more = '' }) => `extend schema @strict
   enum Rank { ADMIN MEMBER }
-  type Person @entity(key: "handle", plural: "people") @subject { handle: String! }
+  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
   type Club @entity(key: "name") ${ofClub} {
     name: String! @search
     owner: Person @association(type: "ownedby", inverse: "owns")
@@ -42,7 +42,7 @@ const newForms = [
     ...aboutCaller.map((where) => ({ ofClub: `${rule}(read: ["everybody"], where: ${where})` })),
     ...['signedIn', 'seats(rank: ADMIN).person'].map((path) => ({ ofClub: `${rule}(read: ["${path}"])` })),
     { ofSeats: `${rule}(add: ["everybody"], where: ${aboutCaller[0]})` },
-    { more: `extend type Mutation { close: Club ${rule}(call: ["signedIn"]) }` },
+    { more: `extend type Mutation { close: Club @visitors ${rule}(call: ["signedIn"]) }` },
   ]),
   { more: 'extend type Mutation { close: Club @access(call: []) }' },
   { ofClub: '@deny(read: ["seats.person"])' },

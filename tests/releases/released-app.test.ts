@@ -258,10 +258,8 @@ test.each([
   ['jobs', [expect.stringMatching(/Essay\.isDraft[^]*the rule to read Essay/)]],
 ] as const)('a changed type of what a rule reads is judged by the record of the fixture %s', async (name, errors) => {
   const fixture = readFixture(name);
-  const [data, app] = [testFolder(), testFolder()];
+  const [data, schema] = [testFolder(), fixture.env['INSTAFACE_SCHEMA'] ?? ''];
   cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
-  cpSync(join(fixture.data, '..', 'app'), app, { recursive: true });
-  const schema = join(app, 'instaface.graphql');
   const changed = readFileSync(schema, 'utf8')
     .replace('isDraft: Boolean! @default(value: false)', 'isDraft: Int! @default(value: 0)')
     .replace('isDraft: { eq: false }', 'isDraft: { eq: 0 }');
@@ -275,10 +273,8 @@ test.each([
   ['without the rule of a field', ' @access(read: [])', ['read Essay.notes']],
 ])('the recorded rights of 0.9.0 are compared %s', async (_, removed, rights) => {
   const fixture = readFixture('rights');
-  const [data, app] = [testFolder(), testFolder()];
+  const [data, schema] = [testFolder(), fixture.env['INSTAFACE_SCHEMA'] ?? ''];
   cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
-  cpSync(join(fixture.data, '..', 'app'), app, { recursive: true });
-  const schema = join(app, 'instaface.graphql');
   writeFileSync(schema, readFileSync(schema, 'utf8').replace(removed, ''));
   const { text } = await checkCommand({ flags: { schema }, data, urls: null, json: true });
   expect(JSON.parse(text)).toMatchObject({ errors: rights.map((right) => expect.stringContaining(right)) });

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { appWith } from '#tests/functions/app-with-functions.ts';
 
-test('a default of the wrong type and a deprecation without effect do not stop an app', async () => {
+test('a deprecation without effect does not stop an app', async () => {
   const schema = `
     interface Named { name: String }
     type Note implements Named @entity { name: String @deprecated, text: String @deprecated(reason: null) }
     enum Mood { GLAD SAD }
-    input Asked { mood: Mood = "GLAD", times: Int = 2 }
-    extend type Mutation { echo(mood: Mood = "GLAD", other: Mood = SAD, asked: Asked = {}, at: DateTime = "2020-01-01T00:00:00Z"): JSON }`;
+    input Asked { times: Int = 2 }
+    extend type Mutation { echo(other: Mood = SAD, asked: Asked = {}, at: DateTime = "2020-01-01T00:00:00Z"): JSON }`;
   const { graph } = await appWith(schema, 'export const echo = (input) => input;', { memory: true, social: false });
   expect(await graph.mutate('mutation { echo }')).toEqual({
     echo: { other: 'SAD', asked: { times: 2 }, at: '2020-01-01T00:00:00.000Z' },
@@ -21,15 +21,14 @@ test('a default of the wrong type and a deprecation without effect do not stop a
   expect(__type.fields).not.toContainEqual({ name: 'name' });
 });
 
-test('a default of the wrong type gets a warning with its line', () => {
+test('a default of the wrong type is refused with its line', () => {
   const text = `type Note @entity { text: String }
     enum Mood { GLAD SAD }
     input Asked { times: Int = "2", mood: Mood = SAD }
     extend type Mutation { echo(mood: Mood = "GLAD", asked: Asked = {}): JSON }`;
-  expect(readDeclarations({ text }).warnings).toEqual([
-    expect.stringMatching(/:3: the default of times has no effect, since it is invalid\. Int cannot represent/),
-    expect.stringMatching(/:4: the default of mood has no effect, since it is invalid\. .*Did you mean .*"GLAD"/),
-  ]);
+  expect(() => readDeclarations({ text })).toThrow(
+    /:3: Asked.times has invalid default value.*\n.*:4: Mutation.echo\(mood:\)/,
+  );
 });
 
 test.each([

@@ -18,7 +18,10 @@ const signIn = (name: string) => `signIn(name: "${name}", ${password}) { name }`
 
 test('a former mailbox stays closed, and first links work at both releases', { timeout: 480_000 }, async () => {
   const schema = join(testFolder(), 'instaface.graphql');
-  writeFileSync(schema, 'type Person @entity @access(read: ["self"]) { email: String! @unique @subject }');
+  writeFileSync(
+    schema,
+    'extend schema @strict type Person @entity @access(read: ["self"], write: ["self"]) { email: String! @unique @subject }',
+  );
   const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SOCIAL: '0', INSTAFACE_SCHEMA: schema };
   const { program } = unpackProgram(readFixture(formerRelease).program);
   const { program: oldest } = unpackProgram(readFixture('files').program);

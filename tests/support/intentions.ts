@@ -3,7 +3,7 @@ import type { OwnSchema } from '#server/config/config.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
-/** A drawn schema whose author accepts every harmful finding with `@intended`. One with errors stays as it is. */
+/** A schema whose author accepts every harmful finding with `@intended`. One with errors stays as it is. */
 export function withIntentions(text: string, own: Partial<OwnSchema>): string {
   try {
     // Without trials of advice, this is quick.

@@ -2,6 +2,7 @@ import { start, type Graph, type GraphResult } from '#server/embedded/start.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { association, readMsMax } from '../support/app-graph.ts';
+import { withIntentions } from '#tests/support/intentions.ts';
 import { schemaOf } from './app-schema.ts';
 import type { App } from './draw-app.ts';
 import { dateOf, strangersOf, type Tenant, type Thing } from './draw-tenant.ts';
@@ -38,7 +39,8 @@ export class TenantGraph implements AsyncDisposable {
 
   /** `followers` is the number of strangers who follow the celebrity. */
   static async start(app: App, tenants: readonly Tenant[], followers = 0): Promise<TenantGraph> {
-    const graph = new TenantGraph(await start({ schema: schemaOf(app), social: false, memory: true, env }));
+    const schema = withIntentions(schemaOf(app), { social: false });
+    const graph = new TenantGraph(await start({ schema, social: false, memory: true, env }));
     try {
       const all = [...tenants.flatMap(({ things }) => things), ...strangersOf(tenants, followers)];
       await graph.#write(all.toSorted((one, other) => one.day - other.day));

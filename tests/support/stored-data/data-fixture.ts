@@ -1,5 +1,6 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { askForData } from '../cluster/cluster-process.ts';
 import { contentsQuery, photosQuery, type GraphContents } from '../graphs/graph-contents.ts';
@@ -31,7 +32,7 @@ export interface DataFixture {
   readonly program: string;
   /** The types that its program declared in addition to the built-in ones, for `copyProgram`. */
   readonly schemaFiles: Readonly<Record<string, string>>;
-  /** The settings with which nodes find its app, if it has one. */
+  /** The settings with which nodes find its app, if it has one. It is a copy, with the upgrade steps of the changelog. */
   readonly env: Readonly<Record<string, string>>;
   /** The file that `instaface backup` wrote. Only fixtures with an app have one. */
   readonly backup: string;
@@ -52,13 +53,29 @@ export function readFixture(name: FixtureName): DataFixture {
     data: join(folder, 'data'),
     program: join(folder, 'program.tar.gz'),
     schemaFiles: Object.fromEntries(files.map((file) => [file, readFileSync(join(schema, file), 'utf8')])),
-    env: settingsOfApp(folder),
+    env: settingsOfApp(withUpgradedApp(folder)),
     backup: join(folder, 'backup.db'),
     archive: join(folder, 'archive'),
     export: join(folder, 'export.jsonl.gz'),
     cursors: join(folder, 'cursors.json'),
     contents: JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as GraphContents,
   };
+}
+
+/** Returns a folder with a copy of the fixture's app, whose schema says what later releases demand. The former release also runs it. */
+function withUpgradedApp(fixtureFolder: string): string {
+  if (!existsSync(join(fixtureFolder, 'app'))) return fixtureFolder;
+  const folder = testFolder();
+  cpSync(join(fixtureFolder, 'app'), join(folder, 'app'), { recursive: true });
+  const schema = join(folder, 'app', 'instaface.graphql');
+  const upgraded = readFileSync(schema, 'utf8')
+    .replaceAll(/^(type \w+ @entity(?:\(.*\))?) \{$/gm, (head, type: string) =>
+      head.includes('@access') ? head : `${type} @access(read: ["everybody"], write: ["everybody"]) {`,
+    )
+    .replaceAll(/^ {2}(reviewLater|setReminder)\([^@\n]*$/gm, '$& @access(call: ["everybody"])')
+    .replace('type: "describes", inverse: "describedin"', '$&, onDelete: DETACH');
+  writeFileSync(schema, upgraded);
+  return folder;
 }
 
 export function settingsOfApp(fixtureFolder: string): Readonly<Record<string, string>> {
