@@ -80,7 +80,7 @@ describePage('docs/recipes.md', (page) => {
   });
 
   test('admins manage the teams below, and members read the pages above', async () => {
-    const { machine, ada, bob } = await startRecipe(page, 'type TeamPage');
+    const { machine, ada, bob } = await startRecipe(page, 'type TeamPage', 'export const Team');
     const found = (input: Variables, who = ada) => who.create('Team', { author: undefined, name: 'Team', ...input });
     const update = (input: Variables, who = ada) =>
       who.send('mutation ($input: UpdateTeamInput!) { updateTeam(input: $input) { __typename } }', { input });
@@ -94,6 +94,9 @@ describePage('docs/recipes.md', (page) => {
     expect(await pagesOf(bob)).toEqual({ teamPages: { totalCount: 1 } });
     await expect(update({ id: teams[7], name: 'Mine' }, bob)).rejects.toThrow('FORBIDDEN');
     await expect(update({ id: teams[8], parent: null }, bob)).rejects.toThrow('FORBIDDEN');
+    await update({ id: teams[8], name: 'Mine', parent: teams[7] }, bob);
+    await expect(update({ id: teams[7], parent: null })).rejects.toThrow('needs an admin');
+    await expect(update({ id: teams[0], admins: { disconnect: [ada.id] } })).rejects.toThrow('needs an admin');
     const cleo = await signUp(machine, 'cleo');
     await expect(found({ parent: teams[0], admins: [cleo.id] }, cleo)).rejects.toThrow('FORBIDDEN');
     expect(await pagesOf(cleo)).toEqual({ teamPages: { totalCount: 0 } });
