@@ -1,5 +1,6 @@
 import { CheckProgress } from '../deletion/check-progress.ts';
 import type { DeletionScope } from '../deletion/doomed.ts';
+import { RemainingGraph } from '../deletion/remaining-graph.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { CommandAuthorization } from './authorization.ts';
@@ -8,6 +9,7 @@ import type { Decisions } from './decision.ts';
 import { evaluateOperation } from './evaluate.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { keysOfCommand } from './keys-of-command.ts';
+import { withoutNoOpChanges } from './no-op-changes.ts';
 import { Refusal } from './refusal.ts';
 
 /** No log gets this long, so the ids of this entry name no entity. */
@@ -33,9 +35,10 @@ export function dryRun(command: Command, options: Omit<DraftOptions, 'index'>): 
 }
 
 /** The same on a draft without effects, which must be dropped afterwards. */
-export function dryRunOn(scope: DeletionScope, command: Command): DryRun {
+export function dryRunOn(scope: DeletionScope, given: Command): DryRun {
   const { declarations, view } = scope.draft;
-  scope.draft.need(keysOfCommand(command, declarations, view));
+  scope.draft.need(keysOfCommand(given, declarations, view));
+  const command = { ...given, operations: withoutNoOpChanges(given, new RemainingGraph(scope)) };
   const decisions: Decisions = new Map();
   const rules = command.actor === undefined ? undefined : declarations.rules;
   const authorization = rules ? new CommandAuthorization({ ...scope, decisions }, rules, command) : null;

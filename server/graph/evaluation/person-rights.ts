@@ -7,7 +7,6 @@ import { subjectEntity } from '../rules/subject-entity.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { CallerGraph } from './caller-graph.ts';
 import type { Command, Operation } from './command.ts';
-import { withoutNoOpChanges } from './no-op-changes.ts';
 import { dryRunOn, refusalOf } from './dry-run.ts';
 
 /** Whom the rules are asked about. Without an actor, it is an operator. */
@@ -47,10 +46,9 @@ export function hasNamedRight(graph: RemainingGraph, { actor }: Sender, rule: Ru
 }
 
 /** Whether the rules allow a creation or an update. Throws KeysMissing, and Refusal if it cannot be tried, as when its key is taken. */
-export function mayCarryOut(graph: RemainingGraph, sender: Sender, given: readonly Operation[]): boolean {
+export function mayCarryOut(graph: RemainingGraph, sender: Sender, operations: readonly Operation[]): boolean {
   const { draft, progress } = graph;
   if (sender.isOfReader === true) return false;
-  const operations = withoutNoOpChanges({ ...sender, operations: given }, graph);
   const { refusal } = draft.tentatively((step) => dryRunOn({ draft: step, progress }, { ...sender, operations }));
   if (refusal === null) return true;
   if (refusal.code === 'FORBIDDEN' || refusal.code === 'NOT_FOUND') return false;

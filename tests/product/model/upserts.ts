@@ -34,3 +34,30 @@ export function foundByCombination(graph: Graph, actor: Actor, { type, values, l
     ends: Object.fromEntries(fields.map((name) => [name, links.find(({ field }) => field === name)?.to ?? ''])),
   });
 }
+
+/** The changes without the single associations that only repeat what the actor reads, as a form does. */
+export function withoutRepeats<Each extends Change>(graph: Graph, actor: Actor, changes: readonly Each[]): Each[] {
+  const view = new View(graph, actor);
+  const earlier: (Link & { readonly from: string })[] = [];
+  let hasDeleted = false;
+  const isRepeat = (entity: Entity, { how, field, to }: Link): boolean => {
+    const { inverse } = fieldOf(graph.app, field);
+    const touching = earlier.filter(
+      (each) =>
+        (each.field === field && each.from === entity.tag) ||
+        (each.field === inverse && (each.to === entity.tag || (each.how === 'set' && each.from === to))),
+    );
+    const [end] = view.ends(entity, field);
+    if (how !== 'set' || !view.sees(entity) || (end?.tag ?? null) !== to) return false;
+    if (to === null) return touching.every((each) => each.how === 'remove' || each.to === null);
+    return graph.storedEnds(entity, field).length === 1 && touching.length === 0 && !hasDeleted;
+  };
+  return changes.map((change) => {
+    const entity = actor === 'operator' || change.act !== 'update' ? undefined : graph.entities.get(change.tag);
+    hasDeleted ||= change.act === 'delete';
+    const links = change.links.filter(
+      (link) => !(entity && isRepeat(entity, link)) && earlier.push({ ...link, from: change.tag }),
+    );
+    return { ...change, links };
+  });
+}

@@ -7,6 +7,7 @@ import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
 import { faultsOfRights, repliesToBlocker, unfounded } from './rights.ts';
 import { changesOfTriggers, isRestless } from './triggers.ts';
+import { withoutRepeats } from './upserts.ts';
 
 export interface Outcome {
   /** The graph after the mutation, if there are no faults. */
@@ -25,7 +26,7 @@ interface NamedFault {
 type Fault = string | NamedFault;
 
 export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
-  return withTriggers(before, writeAlone(before, actor, changes));
+  return withTriggers(before, writeAlone(before, actor, withoutRepeats(before, actor, changes)));
 }
 
 /** Triggers write as an operator, after the rules have judged the mutation. */
@@ -76,7 +77,12 @@ export interface Call extends Change {
 }
 
 /** Each call is judged on the graph that the earlier ones have left. Not even `graph.operator` takes the caller around a block. */
-export function writeInFunction(before: Graph, actor: Actor, calls: readonly Call[]): Outcome {
+export function writeInFunction(before: Graph, actor: Actor, given: readonly Call[]): Outcome {
+  const calls: Call[] = [];
+  for (const call of given) {
+    const graph = writeAlone(before, 'operator', calls).after;
+    calls.push(...withoutRepeats(graph, call.asOperator ? 'operator' : callerIn(graph, before, actor), [call]));
+  }
   const outcome = writeAlone(before, 'operator', calls);
   const ofRights = calls.flatMap((call, nth) => {
     const graph = writeAlone(before, 'operator', calls.slice(0, nth)).after;
@@ -102,7 +108,8 @@ export function faultsOfCaller(before: Graph, actor: Actor, change: Change): str
   if (actor === 'operator') return [];
   // Visitors have only the role `read`.
   if (before.app.hasAccounts && actor.handle === null) return ['FORBIDDEN'];
-  return [...faultsOfRights({ before, after: writeAlone(before, 'operator', [change]).after, actor }, [change])];
+  const changes = withoutRepeats(before, actor, [change]);
+  return [...faultsOfRights({ before, after: writeAlone(before, 'operator', changes).after, actor }, changes)];
 }
 
 function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<Fault> {
