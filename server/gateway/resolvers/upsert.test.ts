@@ -130,7 +130,8 @@ describe('under rules', () => {
       expect(await guess({ name: 'Saw', ...input })).toMatch(/^(FORBIDDEN|NOT_FOUND)/);
       expect(await guess({ name: 'Saw', ...input })).toBe(await guess({ name: 'Awl', ...input }));
     }
-    expect(await guess({ name: 'Awl', twin: null })).toMatch(/^FORBIDDEN/);
+    // The null of a hidden association changes nothing, as that of a missing one.
+    for (const name of ['Saw', 'Awl']) expect(await codes('bob', { name, twin: null })).toBeUndefined();
     expect(await guess({ name: 'Axe' })).toMatch(/^CONFLICT/);
   });
 

@@ -83,7 +83,8 @@ async function deleteAccount(run: Run, draws: Draws): Promise<void> {
     );
   run.compareRefusal(await send('not the password'), ['UNAUTHENTICATED']);
   const emptied = graphs.at(-1) ?? graph;
-  const { after, faults } = write(emptied, who.actor, [deletionOf(person)]);
+  // The password is the proof that a session alone lacks.
+  const { after, faults } = write(emptied, { handle: String(person.values['handle']) }, [deletionOf(person)]);
 
   const result = await send();
   if (faults.length > 0) run.compareRefusal(result, faults);
