@@ -65,7 +65,9 @@ async function changeWithoutPassword(run: Run, draws: Draws, first: Session, pro
   );
 
   const deletion = { act: 'delete', type: run.app.person, tag, values: {}, links: [] } as const;
-  const { after, faults } = write(run.graph, run.clientOf(proven)().actor, [deletion]);
+  // The link is the proof that a session alone lacks.
+  const handle = String(run.graph.entities.get(tag)?.values['handle']);
+  const { after, faults } = write(run.graph, { handle }, [deletion]);
   const result = await send(proven, 'deleteAccount');
   if (faults.length > 0) return run.compareRefusal(result, faults);
   if (!isRefusedRetry(asking, result)) deepStrictEqual(itOf(result), true);
