@@ -116,13 +116,8 @@ describe('GraphQL over HTTP', () => {
     const large = JSON.stringify({ query: `{ user(handle: "${'x'.repeat(10 * 1024 * 1024)}") { id } }` });
     const justTooLarge = JSON.stringify({ query: `{ user(handle: "${'x'.repeat(bodyBytesMax)}") { id } }` });
     const headers = { 'content-type': 'application/json' };
-    const stated = await gateway
-      .fetch('/graphql', { method: 'POST', headers, body: large })
-      .catch((error: NodeJS.ErrnoException) => error.code);
-    // The refusal may reach the client before or after its own writing fails.
-    expect(typeof stated === 'object' ? stated.status : stated).toSatisfy(
-      (seen) => [413, 'EPIPE', 'ECONNRESET'].includes(String(seen)) || seen === 413,
-    );
+    const stated = await gateway.fetch('/graphql', { method: 'POST', headers, body: large });
+    expect(stated.status).toBe(413);
     const counted = await gateway.fetch('/graphql', { method: 'POST', headers, body: justTooLarge, chunked: true });
     expect([counted.status, counted.json().errors?.[0]?.extensions['code']]).toEqual([413, 'TOO_LARGE']);
     const small = await gateway.fetch('/graphql', {

@@ -1,10 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { finished } from 'node:stream/promises';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
 import { rateLimitedMessage } from '../clients/rate-limit.ts';
 import { originAdvice } from './refused-origins.ts';
 import type { Reservation } from '../memory/reservation.ts';
 
 const headerNamesCharactersMax = 1_000;
+/** How long the sender of a refused body may pause before its connection is closed. */
+const lingerIdleMsMax = 5_000;
 
 /** Sends a complete answer. For HEAD, only the headers are sent. */
 export function reply(
@@ -41,6 +44,7 @@ export function refuse(
   const { status, code, message, headers, details } = refusal;
   exchange.onRefused?.(code);
   const isUnread = !exchange.request.complete && exchange.isRead !== true;
+  if (isUnread) exchange.dropping ??= linger(exchange);
   reply(exchange, {
     status,
     headers: {
@@ -50,6 +54,16 @@ export function refuse(
     },
     body: JSON.stringify({ errors: [{ message, extensions: { code, ...details } }] }),
   });
+}
+
+/**
+ * Reads and drops the rest of a request, until the port's timeout of requests at most. If the connection closed now, its
+ * sender could get EPIPE in place of the refusal.
+ */
+function linger({ memory, request }: Exchange): Promise<void> {
+  memory?.resize('body', 0);
+  request.socket.setTimeout(lingerIdleMsMax);
+  return finished(request.resume()).catch(() => undefined);
 }
 
 /** All other errors may pass, and get 503. */
