@@ -219,6 +219,14 @@ export function weightOf(key: CacheKey): number {
   return key.kind === 'list' ? 1 + key.length : 1;
 }
 
+/**
+ * What the text of a search adds to the weight of its query. For typing errors, the statements name about 50 words for each letter. So 200
+ * searches of a dozen words would take hundreds of megabytes at once.
+ */
+export function weightOfText(query: StoreQuery): number {
+  return 'text' in query ? 2 * query.text.length : 0;
+}
+
 /** Portions of at most `fillWeightMax`, in order. An item that is heavier is a portion by itself. */
 export function portionsOf<Item>(items: readonly Item[], weigh: (item: Item) => number): readonly (readonly Item[])[] {
   const portions: Item[][] = [];

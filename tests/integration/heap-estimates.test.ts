@@ -8,7 +8,8 @@ import { scaled } from '#consensus/collections/testing/scale.ts';
 import { estimatedBytes } from '#server/gateway/memory/estimates.ts';
 import { hashOfText } from '#server/graph/mix.ts';
 import { Random } from '#tests/simulation/random.ts';
-import { queryShapes, subscriptionShapes, type Shape } from './heap/large-requests.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
+import { queryShapes, subscriptionShapes, waitingShapes, type Shape } from './heap/large-requests.ts';
 import { startMeasuredNode, type MeasuredNode } from './heap/measured-node.ts';
 import { routesOfQueries, routesOfStreams, type Route } from './heap/routes.ts';
 
@@ -17,6 +18,9 @@ console.log(`HEAP_SEED=${seed}`);
 
 /** The heap may grow by a tenth more than was charged, and by what V8 keeps of the code that has run. */
 const margin = { factor: 1.1, bytes: 512 * 1024 };
+
+/** The statements of the one read that is under way belong to no client. */
+const oneReadBytesMax = 4 * 1024 * 1024;
 
 let rounds = 0;
 
@@ -65,6 +69,26 @@ async function check(shape: Shape, routes: Readonly<Record<string, Route>>): Pro
 describe('the heap grows by no more than was charged', () => {
   test.each(Object.entries(queryShapes))('for queries with %s', (_, shape) => check(shape, routesOfQueries));
   test.each(Object.entries(subscriptionShapes))('for subscriptions to %s', (_, shape) => check(shape, routesOfStreams));
+
+  test.each(Object.entries(waitingShapes))('for %s that wait for the database', async (_, shape) => {
+    const node = await startMeasuredNode({ ...sqlOnly, INSTAFACE_READ_DEADLINE_MS: '60000' });
+    const random = new Random(seed);
+    const send = (count: number) =>
+      drawn(shape, count, node, random).map(({ query, variables }) => {
+        const body = JSON.stringify({ query: query.replace(' @live', ''), variables });
+        const sent = fetch(`${node.url}/graphql`, {
+          method: 'POST',
+          headers: { 'content-type': 'application/json' },
+          body,
+        });
+        // The node ends before it answers.
+        return sent.then((answer) => answer.text(), String);
+      });
+    expect(await send(1)[0]).not.toContain('"errors"');
+    const compare = await watch(node);
+    await node.holdDatabase(shape.holdsFrom, () => void send(shape.count));
+    await compare('waiting', oneReadBytesMax);
+  });
 
   test('for tokens that come after a megabyte of blanks', async () => {
     const node = await startMeasuredNode();

@@ -5,6 +5,7 @@ import { SharedDemand, withoutDeadline, type Demand } from '#server/cache/demand
 import {
   fillWeightMax,
   weightOf,
+  weightOfText,
   type CacheKey,
   type CacheValue,
   type StoreQuery,
@@ -391,7 +392,7 @@ class ReadQueue {
       weight += lookups.queries.length + lookups.mutations.length;
       for (const key of lookups.keys) weight += weightOf(key);
       for (const query of lookups.queries)
-        if (query.kind === 'table-page' || query.kind === 'lists-page') weight += query.length;
+        weight += query.kind === 'table-page' || query.kind === 'lists-page' ? query.length : weightOfText(query);
       if (taken.size > 0 && weight > fillWeightMax) break;
       taken.add(waiting);
     }

@@ -7,6 +7,7 @@ import {
   newestOfPrefix,
   portionsOf,
   weightOf,
+  weightOfText,
 } from '#server/graph/cache-key.ts';
 import type { CachedEnds, ListEnds, ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
@@ -25,7 +26,7 @@ import { RemainingReader } from './remaining-reader.ts';
 import { narrower, reuses, type Reuse } from './reuse.ts';
 import { policyOf } from './run-policy.ts';
 import type { AnswerMemory } from '../memory/answer-memory.ts';
-import { estimatedBytes } from '../memory/estimates.ts';
+import { estimatedBytes, missedQueryBytes } from '../memory/estimates.ts';
 
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
@@ -503,7 +504,7 @@ export class Reader {
     find: (session: ReadSession) => Value | undefined,
     need: Need,
   ): MaybePromise<Value> {
-    this.memory?.add(estimatedBytes.miss);
+    this.memory?.add('query' in need ? missedQueryBytes(needText(need)) : estimatedBytes.miss);
     this.#hasMissedQuery ||= 'query' in need;
     for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
@@ -609,7 +610,7 @@ function asError(error: unknown): Error {
 
 function weightOfNeed(need: Need): number {
   if ('key' in need) return weightOf(need.key);
-  return 'length' in need.query ? 1 + need.query.length : 1;
+  return 1 + ('length' in need.query ? need.query.length : 0) + weightOfText(need.query);
 }
 
 function needText(need: Need): string {

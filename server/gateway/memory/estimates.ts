@@ -85,6 +85,11 @@ export function requestHeadBytes({ rawHeaders, url = '' }: Pick<IncomingMessage,
   return bytes;
 }
 
+/** The memory of a query while it waits for an index or the database. Each queue on its way knows it by its JSON. */
+export function missedQueryBytes(json: string): number {
+  return 6 * 1024 + 4 * json.length;
+}
+
 /** A longer text is sent as bytes. A socket that gets a string keeps it in the heap, and a copy of it outside. */
 export const shortTextLengthMax = 16 * 1024;
 

@@ -258,3 +258,41 @@ export const subscriptionShapes: Readonly<Record<string, Shape>> = {
     }),
   },
 };
+
+/** Queries that need the database. It holds the first read with `holdsFrom` parameters, so that a search gets as far as its typing errors. */
+export const waitingShapes: Readonly<Record<string, Shape & { readonly holdsFrom: number }>> = {
+  searches: {
+    holdsFrom: 5_000,
+    ...document(20, (draw) => {
+      const text = (nth: number): string => draw.many(12, (word) => `${draw.name}w${nth}w${word}`).join(' ');
+      return aliases(draw, 200, (nth) => `searchPosts(text: "${text(nth)}", first: 1) { totalCount }`);
+    }),
+  },
+  'sorted lists': {
+    holdsFrom: 1,
+    ...document(20, (draw) =>
+      aliases(
+        draw,
+        150,
+        (nth) =>
+          `posts(where: { title: { gt: "${draw.name}${nth}" } }, orderBy: { rank: ASC }, first: 1) { nodes { id } }`,
+      ),
+    ),
+  },
+  'long conditions': {
+    holdsFrom: 1,
+    count: 20,
+    make: (draw) => ({
+      query: live(
+        draw.name,
+        aliases(
+          draw,
+          100,
+          (nth) => `posts(first: 1, where: { rank: { gt: ${nth} }, title: { in: $titles } }) { totalCount }`,
+        ),
+        '$titles: [String!]',
+      ),
+      variables: { titles: draw.many(90, (nth) => `${draw.name} title ${nth}`) },
+    }),
+  },
+};

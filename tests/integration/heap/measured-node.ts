@@ -22,7 +22,7 @@ const charges = [
 export type MeasuredNode = Awaited<ReturnType<typeof startMeasuredNode>>;
 
 /** A node with the app of this folder, in a process of its own. No limit of a client gets in the way. */
-export async function startMeasuredNode() {
+export async function startMeasuredNode(settings: Readonly<Record<string, string>> = {}) {
   const tokenFile = join(testFolder(), 'tokens');
   writeFileSync(tokenFile, `operate ${operator}\n`, { mode: 0o600 });
   const env = {
@@ -33,6 +33,7 @@ export async function startMeasuredNode() {
     INSTAFACE_CONNECTIONS_PER_CLIENT_MAX: '10000',
     INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
     INSTAFACE_MUTATION_DEADLINE_MS: '60000',
+    ...settings,
   };
   const schema = `${import.meta.dirname}/instaface.graphql`;
   const options: StartOptions = { schema, social: false, accounts: true, memory: true, port: 0, env };
@@ -58,6 +59,15 @@ export async function startMeasuredNode() {
       const charged = await sumOf(charges);
       child.send('measure');
       return { held: Number((await once(child, 'message'))[0]), charged };
+    },
+    /** Calls `send`, and resolves when the database holds a read with so many parameters, and the charges grow no more. */
+    async holdDatabase(holdsFrom: number, send: () => void): Promise<void> {
+      child.send({ holdsFrom });
+      await once(child, 'message');
+      send();
+      await once(child, 'message');
+      let last = -1;
+      await waitFor('all queries to wait', async () => last === (last = await sumOf(charges)));
     },
     /** Resolves to the token of a new account. */
     async signUp(handle: string): Promise<string> {
