@@ -15,10 +15,10 @@ export async function loadFile(code: FunctionsCode): Promise<{ readonly app: Exp
     const app = await importCode(code);
     const names = functionsIn(app);
     const tables = {
-      schedule: Object.entries(app['schedule'] ?? {}),
-      routes: tableIn(app, 'routes'),
-      migrations: tableIn(app, 'migrations'),
-      triggers: triggersIn(app),
+      schedule: tableIn(app, 'schedule'),
+      routes: jobsIn(app, 'routes'),
+      migrations: jobsIn(app, 'migrations'),
+      triggers: tableIn(app, 'triggers'),
     };
     const loaded = {
       functions: names.filter((name) => !isJob(app[name])),
@@ -28,7 +28,6 @@ export async function loadFile(code: FunctionsCode): Promise<{ readonly app: Exp
       routes: tables.routes.map(routeOf),
       migrations: new Map(tables.migrations.map(([name, type]) => [name, String(type)])),
       triggers: new Map(tables.triggers.map(([name, changes]) => [name, changesOf(name, changes)])),
-      ignored: Object.entries(tables).flatMap(([table, { length }]) => (length === 0 ? ignoredFor(table, app) : [])),
       error: null,
     };
     return { app, loaded };
@@ -38,28 +37,20 @@ export async function loadFile(code: FunctionsCode): Promise<{ readonly app: Exp
       routes: [],
       migrations: new Map<string, never>(),
       triggers: new Map<string, never>(),
-      ignored: [],
     };
     return { app: {}, loaded: { functions: [], jobs: [], unexported: [], ...tables, error: reasonOf(error) } };
   }
 }
 
-/** The exports that seem to be meant as a table of which nothing was read. They may be the app's own, so they stop nothing. */
-function ignoredFor(table: string, app: Exports): LoadedFile['ignored'] {
+/** The entries of an export such as `routes`. Throws WrongExport if it is exported in a way that would leave it without effect. */
+function tableIn(app: Exports, table: string): Entries {
+  if (types.isMap(app[table])) throw new WrongExport(`${table} must be a plain object, not a Map`);
   const stemOf = (name: string): string => name.toLowerCase().replace(/s$/, '');
-  const similarIn = (holder: unknown): Entries =>
-    Object.entries(holder ?? {}).filter(([name, value]) => stemOf(name) === stemOf(table) && hasEntries(value));
-  const reasonFor = (name: string, value: unknown): string => {
-    if (name !== table) return `call it ${table}`;
-    if (types.isMap(value)) return 'it must be a plain object, not a Map';
-    return `it names no exported ${table === 'triggers' ? 'trigger with its changes' : 'async function'}`;
-  };
-  return [
-    ...similarIn(app).map(([name, value]) => ({ name, reason: reasonFor(name, value) })),
-    ...similarIn(app['default'])
-      .filter(([name, value]) => app[name] !== value)
-      .map(([name]) => ({ name: `default.${name}`, reason: `write export const ${table}` })),
-  ];
+  const similarIn = (holder: unknown): string | undefined =>
+    Object.entries(holder ?? {}).find(([name, value]) => stemOf(name) === stemOf(table) && hasEntries(value))?.[0];
+  const meant = hasEntries(app[table]) ? undefined : (similarIn(app) ?? similarIn(app['default']));
+  if (meant !== undefined) throw new WrongExport(`${meant} would have no effect: write export const ${table}`);
+  return Object.entries(app[table] ?? {});
 }
 
 function hasEntries(value: unknown): boolean {
@@ -84,27 +75,12 @@ function scheduleOf(table: Entries): LoadedFile['schedule'] {
   return Object.fromEntries(entries);
 }
 
-/** The entries of an export that lists async functions. For clients of 0.3.0: one that lists none is the app's own. */
-function tableIn(app: Exports, table: string): Entries {
-  const entries = Object.entries(app[table] ?? {});
-  if (!entries.some(([name, value]) => isJob(app[name]) && typeof value !== 'function')) return [];
+/** The entries of an export that lists async functions. */
+function jobsIn(app: Exports, table: string): Entries {
+  const entries = tableIn(app, table);
   const [other] = entries.find(([name]) => !isJob(app[name])) ?? [];
   if (other !== undefined) throw new WrongExport(`${table} names ${other}, which is not an exported async function`);
   return entries;
-}
-
-const changeKinds = new Set(['create', 'update', 'delete']);
-
-/** For clients of 0.6.0: an export `triggers` that names neither a trigger nor a change is the app's own. */
-function triggersIn(app: Exports): Entries {
-  const entries = Object.entries(app['triggers'] ?? {});
-  const isTrigger = (name: string): boolean => typeof app[name] === 'function' && !isJob(app[name]);
-  const namesChange = (value: unknown): boolean =>
-    Object.entries(value ?? {}).some(([kind, each]) => changeKinds.has(kind) && (each === true || isNames(each)));
-  const isTable = entries.some(
-    ([name, value]) => typeof value !== 'function' && (isTrigger(name) || namesChange(value)),
-  );
-  return isTable ? entries : [];
 }
 
 function changesOf(name: string, changes: unknown): NamedChanges {

@@ -208,8 +208,6 @@ export interface LoadedFile {
   readonly migrations: ReadonlyMap<string, string>;
   /** The changes that triggers have named, by the names of their types. */
   readonly triggers: ReadonlyMap<string, NamedChanges>;
-  /** Exports that look like such a table, but have no effect. */
-  readonly ignored: readonly { readonly name: string; readonly reason: string }[];
   /** Why it cannot be loaded. `location`: file and line, as far as known. */
   readonly error: { readonly location: string | null; readonly message: string } | null;
 }

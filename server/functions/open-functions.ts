@@ -68,8 +68,6 @@ async function openVersion(code: FunctionsCode, { schema, resolvers, log }: Open
         { function: name },
         'this mutation gives no result: no function can return a connection or a built-in payload',
       );
-  for (const { name, reason } of functions.loaded.ignored)
-    log.warn({ function: name }, `the export ${name} has no effect: ${reason}`);
   const app = {
     file: basename(code.file),
     mutations: declared,

@@ -113,9 +113,3 @@ test.each([
   await expect(starting).rejects.toThrow(message);
   await expect(starting).rejects.toThrow(/^instaface\.functions\.\w+: /);
 });
-
-test('an app may have an export `triggers` for its own use', async () => {
-  const file = `export const triggers = { Room, words: ['a'] }; export function Room() { throw new Error('seen'); }`;
-  const { graph } = await appWith(schema, file, { memory: true, social: false });
-  await expect(change(graph, '{ createRoom(input: {}) { __typename } }')).rejects.toThrow('seen');
-});

@@ -161,13 +161,13 @@ test('without tokens, a foreign page does not call a route as an operator', asyn
   expect((await fetch(`${graph.url}/api/me`, { headers: { 'sec-fetch-site': 'cross-site' } })).status).toBe(401);
 });
 
-test('wrong routes and migrations stop the start, and an app keeps its own export of such a name', async () => {
+test('wrong routes and migrations stop the start', async () => {
   const appExporting = (table: string) => appWith(schema, `export async function it() {}\nexport const ${table};`);
   await expect(appExporting("routes = { it: { method: 'GET', path: '/graphql' } }")).rejects.toThrow(
     'must be like /api/',
   );
   await expect(appExporting("migrations = { it: 'Paymen' }")).rejects.toThrow('Paymen is no entity type');
-  expect((await appExporting("routes = ['north', 'south']")).lines.join()).toContain('the export routes has no effect');
+  await expect(appExporting("routes = ['north', 'south']")).rejects.toThrow('not an exported async function');
 });
 
 test('a route runs only for the callers that it names', async () => {
