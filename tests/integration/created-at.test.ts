@@ -93,7 +93,8 @@ test('a list of a seed gets the times of its entities, and exports carry all tim
 test('people cannot set the time, and their files are written without it', async () => {
   const [token, file] = ['t'.repeat(20), join(newFolder(), 'tokens')];
   writeFileSync(file, `write ${token} ada`);
-  const rules = 'extend type Writer @subject extend type Post @access(write: ["everybody"])';
+  const rules =
+    'extend type Writer @subject @access(read: ["everybody"]) extend type Post @access(read: ["everybody"], write: ["everybody"])';
   const graph = await withAda(rules, { INSTAFACE_TOKEN_FILE: file });
   vi.stubEnv('INSTAFACE_TOKEN', token);
   onTestFinished(() => void vi.unstubAllEnvs());

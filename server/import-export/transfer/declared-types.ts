@@ -43,7 +43,7 @@ export interface ImportKinds {
   readonly isSymmetric: boolean;
   /** The declared properties of `from`, with the kind of their values. */
   readonly properties: ReadonlyMap<string, ValueKind>;
-  /** Whether the column `createdAt` sets that field. Otherwise it becomes an undeclared property. */
+  /** Whether the column `createdAt` sets that field. Otherwise it is left out. */
   readonly setsCreatedAt?: boolean;
   /** Whether only operators read undeclared properties. */
   readonly hidesUndeclared?: boolean;

@@ -214,9 +214,8 @@ async function* recordsToSend(
 
 function entityOf(record: NodeRecord, { from: { type }, setsCreatedAt }: ImportKinds): EntityRecord {
   const { createdAt, ...properties } = record.properties;
-  return setsCreatedAt && typeof createdAt === 'string'
-    ? { ...record, type, properties, createdAt }
-    : { ...record, type };
+  if (!setsCreatedAt) return { ...record, type, properties };
+  return typeof createdAt === 'string' ? { ...record, type, properties, createdAt } : { ...record, type };
 }
 
 function describeRecord(record: GraphRecord): string {
