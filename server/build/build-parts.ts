@@ -113,7 +113,6 @@ const publicFiles = [
     'connection',
     'documents',
     'download',
-    'graph-client',
     'live-list',
     'live-pages',
     'link-as-proof',

@@ -72,7 +72,6 @@ test.each([
   ['schema @noSocial { query: Query }', { social: false }],
   ['# extend schema @accounts\n"extend schema @noSocial" type Note { accounts: Int }', { social: true }],
   ['type Note @accounts { text: String @noSocial }', { social: true }],
-  ['directive @accounts on SCHEMA extend schema @accounts @noSocial', { social: false }],
   ['extend schema @accounts @noSocial type Broken {', { accounts: true, social: false }],
 ])('the schema %j states %j', (text, switches) => {
   const path = join(app, 'instaface.graphql');

@@ -9,19 +9,10 @@ import { schemaFilesIn } from './schema-files.ts';
 
 const mention = /\b(accounts|noSocial)\b/;
 
-interface Directives {
-  /** The names of those that stand at `schema` or `extend schema`. */
-  readonly used: readonly string[];
-  /** The names of those that the app defines itself. These have no effect. */
-  readonly defined: readonly string[];
-}
-
 /** `texts`: those of the schema's files. */
 export function switchesStatedIn(texts: readonly string[]): ModuleSwitches {
-  const found = texts.filter((text) => mention.test(text)).map(directivesIn);
-  const isStated = (name: string): boolean =>
-    found.some(({ used }) => used.includes(name)) && !found.some(({ defined }) => defined.includes(name));
-  return { ...(isStated('accounts') && { accounts: true }), social: !isStated('noSocial') };
+  const stated = new Set(texts.filter((text) => mention.test(text)).flatMap(directivesIn));
+  return { ...(stated.has('accounts') && { accounts: true }), social: !stated.has('noSocial') };
 }
 
 /** The texts of a schema's files. One that cannot be read is left out here, and ends the start when the schema is compiled. */
@@ -29,20 +20,15 @@ export function schemaTextsAt(path: string | null): readonly string[] {
   return orNone(() => (path === null ? [] : schemaFilesIn(path))).flatMap((file) => orNone(() => [readTextFile(file)]));
 }
 
-function directivesIn(text: string): Directives {
+/** The names of the directives that stand at `schema` or `extend schema`. */
+function directivesIn(text: string): readonly string[] {
   try {
-    const { definitions } = parse(text, { noLocation: true });
-    return {
-      used: definitions
-        .flatMap((each) =>
-          each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION ? (each.directives ?? []) : [],
-        )
-        .map(({ name }) => name.value),
-      defined: definitions.flatMap((each) => (each.kind === Kind.DIRECTIVE_DEFINITION ? each.name.value : [])),
-    };
+    return parse(text, { noLocation: true })
+      .definitions.filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
+      .flatMap(({ directives = [] }) => directives.map(({ name }) => name.value));
   } catch {
     // No node starts with a syntax error. The guess keeps errors about missing modules from hiding that one.
-    return { used: [...text.matchAll(/@(\w+)/g)].map(([, name = '']) => name), defined: [] };
+    return [...text.matchAll(/@(\w+)/g)].map(([, name = '']) => name);
   }
 }
 

@@ -137,35 +137,6 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
   });
 }
 
-/** Directives that were added later. */
-const laterDirectives: ReadonlySet<string> = new Set([
-  'abandon',
-  'accounts',
-  'async',
-  'deny',
-  'intended',
-  'noSocial',
-  'open',
-  'right',
-  'strict',
-  'through',
-  'visitors',
-]);
-
-/** If an app defines a directive with such a name, its own gets another one. The directives of an app have no effect, so nothing else changes. */
-export function withOwnDirectives<File extends { readonly definitions: readonly DefinitionNode[] }>(
-  files: readonly File[],
-): readonly File[] {
-  const defined = files.flatMap(({ definitions }) =>
-    definitions.filter((each) => each.kind === Kind.DIRECTIVE_DEFINITION),
-  );
-  const taken = laterDirectives.intersection(new Set(defined.map(({ name }) => name.value)));
-  const named = <Named extends { readonly name: NameNode }>(node: Named): Named =>
-    taken.has(node.name.value) ? { ...node, name: { ...node.name, value: `${node.name.value}_` } } : node;
-  const renamed = (definition: DefinitionNode) => visit(definition, { Directive: named, DirectiveDefinition: named });
-  return taken.size === 0 ? files : files.map((file) => ({ ...file, definitions: file.definitions.map(renamed) }));
-}
-
 /** The name that a built-in type has without such a prefix. */
 export function builtInName(type: string): string {
   return type.startsWith(prefix) ? builtInName(type.slice(prefix.length)) : type;

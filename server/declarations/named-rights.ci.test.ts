@@ -98,11 +98,6 @@ test('associations named and and may, and these words in a condition, keep their
     );
 });
 
-test('an app keeps its own directive named right', () => {
-  const text = 'directive @right(side: Int) on OBJECT type Box @entity @right(side: 1) { name: String }';
-  expect(readDeclarations({ text }).declarations.rules).toBeUndefined();
-});
-
 const many = (count: number) => Array.from({ length: count }, () => 'may(member, group)').join(' and ');
 
 test.each([

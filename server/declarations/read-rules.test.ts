@@ -157,11 +157,8 @@ test('nodes agree on a schema only if they have the same rules', () => {
   expect(new Set(others.map(digestOf)).size).toBe(others.length);
 });
 
-test('an app that has defined @deny for itself keeps a valid schema, and gets no rules from it', () => {
-  const { declarations } = schemaWith(
-    'directive @deny(reason: String) on OBJECT\ntype Note @entity @deny(reason: "old") { text: String }',
-  );
-  expect(declarations.rules).toBeUndefined();
+test('an app cannot define @deny for itself, which would turn its denials off', () => {
+  expect(() => schemaWith('directive @deny(reason: String) on OBJECT')).toThrow('@deny is built in');
 });
 
 test('warns of a condition on the caller that people can make true themselves', () => {

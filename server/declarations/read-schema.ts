@@ -11,7 +11,7 @@ import type {
 } from 'graphql';
 import { programFolder } from '#server/config/program-folder.ts';
 import { expandEntities } from './expand-entities.ts';
-import { besideOthers, leavingCommonNames, withOwnDirectives, withPossiblePaths } from './later-files.ts';
+import { besideOthers, leavingCommonNames, withPossiblePaths } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
@@ -58,7 +58,7 @@ export function parseSchema(options: SchemaOptions = {}) {
     ...(text === null ? [] : [parseFile('schema', text)]),
   ];
   const { edit = (definition) => definition } = options;
-  const own = withOwnDirectives(written.map((file) => ({ ...file, definitions: file.definitions.map(edit) })));
+  const own = written.map((file) => ({ ...file, definitions: file.definitions.map(edit) }));
   const { first, later } = builtInFiles(options, own);
   const files = withLater([...first, ...withoutTakenNames(first, own, modules)], later);
   const broken = new Set(files.flatMap((file) => file.broken));

@@ -9,7 +9,7 @@ const functions = `
   export function wish({ text }, graph) {
     if (text === 'pony') throw Object.assign(new Error('me: ' + graph.me), { reason: 'SOLD_OUT', field: 'text' });
     if (text === 'odd') throw Object.assign(new Error('no'), { reason: {}, field: 'x'.repeat(101) });
-    return graph.createWish({ text });
+    return graph.operator.createWish({ text });
   }
   export function resetPassword() { throw new Error('of the app'); }`;
 const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_CLUSTER_SECRET: 'a secret of this test' };
@@ -37,10 +37,9 @@ test('visitors call what is opened to them, and refusals name their reason and f
   await expect(graph.mutate('mutation { resetPassword }')).rejects.toThrow('of the app');
 });
 
-test('@visitors is refused at other fields, unless the app defines its own', async () => {
+test('@visitors is refused at other fields', async () => {
   const types = 'type Wish @entity { text: String @visitors }';
   await expect(appWith(types, {})).rejects.toThrow('@visitors must be at a mutation');
-  await appWith(`directive @visitors on FIELD_DEFINITION ${types}`, {});
 });
 
 test('visitors, people and the program do not take idempotency keys from each other', async () => {

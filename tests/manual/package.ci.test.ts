@@ -114,11 +114,13 @@ describePage('README.md', (page) => {
 
     machine.write(
       'embed.js',
-      `import { GraphClient, start } from 'instaface';
+      `import { start } from 'instaface';
+      import { connect } from 'instaface/client';
       const graph = await start({ memory: true, port: 4000 });
-      const client = new GraphClient({ urls: ['http://127.0.0.1:4000'], requestTimeoutMs: 5_000, patienceMs: 10_000 });
+      const client = connect('http://127.0.0.1:4000');
       const query = '{ users { totalCount } }';
-      console.log((await graph.execute(query)).data.users.totalCount, (await client.request(query)).data.users.totalCount);
+      console.log((await graph.execute(query)).data.users.totalCount, (await client.query(query)).users.totalCount);
+      client.close();
       await graph.stop();`,
     );
     expect(await machine.run(`${old} embed.js`)).toBe('0 0\n');
