@@ -34,7 +34,7 @@ test('the warning names both types and the right place, and @intended ends it', 
   const intended = '@intended(who: "uploader", may: ["delete Person"])';
   expect(warningsWith(`extend type Person { avatar: Photo ${cascade} }`)).toEqual([
     'schema:3: "uploader" may delete the Photo of Person.avatar, and so delete Person: to delete the Photo with its Person instead, CASCADE ' +
-      `belongs at a field of Photo that leads to Person: see docs/reference/types.md#what-a-deletion-does, or state ${intended}`,
+      `belongs at a field of Photo that leads to Person: see docs/reference/types.md#what-a-deletion-does, or state ${intended} at Person.avatar`,
   ]);
   expect(warningsWith(`extend type Person { avatar: Photo ${cascade} ${intended} }`)).toEqual([]);
 });

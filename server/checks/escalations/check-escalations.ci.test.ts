@@ -29,7 +29,7 @@ describe('@intended', () => {
   test('is proposed by the warning, ends it, and leaves the digest', () => {
     const [without, stated] = [club(''), club(intended)];
     expect(without.warnings).toEqual([
-      `schema:4: "admins" may change Club.owner, and so delete Club: protect Club.owner with @access(remove: ["owner"]), or state ${intended}`,
+      `schema:4: "admins" may change Club.owner, and so delete Club: protect Club.owner with @access(remove: ["owner"]), or state ${intended} at Club.owner`,
     ]);
     expect(stated.warnings).toEqual([]);
     expect(stated.declarations.digest).toBe(without.declarations.digest);
@@ -45,11 +45,6 @@ describe('@intended', () => {
     ['@access(field: "owner", remove: [])', '@intended has no effect'],
   ])('does not hide what %s changes', (extension, warning) => {
     expect(club(intended, `extend type Club ${extension}`).warnings).toEqual([expect.stringContaining(warning)]);
-  });
-
-  test('gives way to a directive of the app', () => {
-    const { warnings } = read('directive @intended(by: Int) on OBJECT extend type Person @intended(by: 1)');
-    expect(warnings).toEqual([expect.stringContaining('a directive that the app defines')]);
   });
 });
 

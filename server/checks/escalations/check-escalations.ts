@@ -89,7 +89,9 @@ function statesDetach({ definitions }: DocumentNode, place: string): boolean {
 function intentionOf({ place, who }: Finding, privileges: readonly string[], isOfApp: boolean): string {
   const [type, field] = place.split('.');
   const stated = `who: ${JSON.stringify(who)}, may: [${privileges.map((privilege) => `"${privilege}"`).join(', ')}]`;
-  return isOfApp ? `@intended(${stated})` : `@intended(${field ? `field: "${field}", ` : ''}${stated}) at ${type}`;
+  return isOfApp
+    ? `@intended(${stated}) at ${place}`
+    : `@intended(${field ? `field: "${field}", ` : ''}${stated}) at ${type}`;
 }
 
 /** The entity types and fields that the app declares, by names such as `Club.owner`. */
