@@ -12,7 +12,7 @@ type Tool @entity(key: "name") @access(read: ["everybody"], write: ["everybody"]
   parts: [Part!]! @association(type: "holds", inverse: "in")
 }
 type Part @entity @access(read: ["everybody"], write: ["everybody"]) { tool: Tool @association(type: "in", inverse: "holds") }
-type Note @entity @access(read: ["owner"]) { text: String  owner: Person @association(type: "ownedby", inverse: "owns") }
+type Note @entity @access(read: ["owner"], write: ["everybody"]) { text: String  owner: Person @association(type: "ownedby", inverse: "owns") }
 union Thing = Tool | Note
 `;
 

@@ -24,7 +24,7 @@ export const borrow = ({ tool: id, days }, graph) => {
   const tool = graph.tool(id);
   const [last] = tool.loans.first(1);
   if (last !== undefined && last.until > graph.now) throw new Error(tool.name + ' is lent');
-  return graph.createLoan({ tool, borrower: graph.me, until: new Date(graph.now.getTime() + days * 86_400_000) });
+  return graph.operator.createLoan({ tool, borrower: graph.me, until: new Date(graph.now.getTime() + days * 86_400_000) });
 };`;
 
 async function toolIn(graph: Graph, name: string): Promise<string> {

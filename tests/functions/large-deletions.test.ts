@@ -173,7 +173,7 @@ test('small deletions that together are too much for one commit are executed, al
   for (let nth = 0; nth < 40; nth++) await writer(first, `person${nth}`, 70);
   await first.stop();
   const { graph } = await appWith(
-    schema.replace(/extend type Mutation.*/s, ''),
+    schema.replace(/extend type Mutation.*/s, 'extend schema @abandon(data: "functions")'),
     {},
     { data, social: false, env: { INSTAFACE_PRELOAD_PERCENT: '0' } },
   );

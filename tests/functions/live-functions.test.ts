@@ -6,6 +6,7 @@ import { appWith, change } from './app-with-functions.ts';
 
 const schema = `
   extend type User @subject @access(read: ["everybody"]) { isBanned: Boolean @index }
+  extend type Status @access(read: ["everybody"], write: ["everybody"])
   type Note @entity @access(read: ["owner"]) { text: String, owner: User @association(type: "by", inverse: "notes") }
   extend type Query {
     look(code: String!): JSON @async(live: true) @deny(caller: { isBanned: { eq: true } }) @access(call: ["everybody"])

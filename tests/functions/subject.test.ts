@@ -7,7 +7,7 @@ import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
 const manual = readFileSync(join(programFolder, 'docs', 'reference', 'rules.md'), 'utf8');
-const [schema = ''] = /(?<=```graphql\n)extend schema.*?(?=```)/s.exec(manual) ?? [];
+const [schema = ''] = /(?<=```graphql\n)extend type User.*?(?=```)/s.exec(manual) ?? [];
 let graph: Graph;
 let ids: Record<string, string>;
 

@@ -84,7 +84,7 @@ test('each rule comes with its line, its origin and its steps', async () => {
 
 test('the reason names what decides beside the grants', async () => {
   const { why, write, tryAs, bob, club, note } = await startClub();
-  expect(await why('ada', 'delete', { id: club })).toContain('the schema is strict, and Club has no @access(delete:)');
+  expect(await why('ada', 'delete', { id: club })).toContain('Club has no @access(delete:)');
   expect(await why(null, 'update')).toContain('A visitor may not update Note "plan". Visitors may change nothing.');
   expect(await why(null, 'read')).toContain('no path leads to a visitor');
   expect(await why('stranger', 'update')).toContain('A client without an entity may change nothing.');
@@ -150,7 +150,7 @@ test('people do not get the answer that an operator has just got', async () => {
 
 test('a function cannot ask with the rights of a person, and an app keeps its names', async () => {
   const { graph } = await appWith(
-    'extend type User @subject type ExplainedRight { own: Int } extend type Query { why(query: String!): JSON @async @access(call: ["everybody"]) }',
+    'extend type User @subject @access(read: ["everybody"]) type ExplainedRight { own: Int } extend type Query { why(query: String!): JSON @async @access(call: ["everybody"]) }',
     'export const why = async ({ query }, client) => client.execute(query).catch(({ code }) => code);',
   );
   const created = await graph.mutate<{ createUser: { user: { id: string } } }>(

@@ -73,7 +73,7 @@ test.each([
 
 test.each(['Query', 'Mutation'] as const)('the functions of an app answer its fields of %s', (type) => {
   const names = freeFields(type);
-  const { typeDefs, modules } = build(names.map((name) => `extend type ${type} { ${name}: Int @async }`));
+  const { typeDefs, modules } = build(names.map((name) => `extend type ${type} { ${name}: Int @async @visitors }`));
   const resolvers = resolversOf(typeDefs, modules)[type];
   expect(names.filter((name) => !resolvers?.[name]?.callsFunction)).toEqual([]);
 });

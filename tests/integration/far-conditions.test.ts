@@ -96,7 +96,7 @@ test.for(settings)(
 
 test('a function and a bulk mutation put their caller into the conditions of a step', async () => {
   const { graph } = await appWith(
-    `type Person @entity(key: "login", plural: "people") @access(read: ["everybody"]) {
+    `type Person @entity(key: "login", plural: "people") @access(read: ["everybody"], write: ["everybody"]) {
        login: String! @subject
        isLiked: Boolean
        likes: [Person!]!

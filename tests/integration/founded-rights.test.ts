@@ -180,9 +180,9 @@ test('a chain of changes that need each other has a bound', async () => {
 
 test('a function founds a project in several calls, but gets into no other one', async () => {
   const { graph } = await appWith(
-    `type Person @entity(key: "name") @subject @access(write: ["self"]) { name: String! }
+    `type Person @entity(key: "name") @subject @access(read: ["everybody"], write: ["self"]) { name: String! }
     ${typesWith({})}
-    extend type Project @access(create: ["everybody"])
+    extend type Project @access(create: ["everybody"]) @intended(field: "owner", who: "editors.person", may: ["write in another's name"])
     extend type Mutation { join(person: ID!, project: ID, moveTo: ID): Boolean @access(call: ["everybody"]) }`,
     `export function join({ person, project, moveTo }, graph) {
       const { id } = graph.createEditor({ person, project: project ?? graph.createProject({}).id });

@@ -7,7 +7,7 @@ import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
 
 const schema = `
-  type Person @entity(key: "key", plural: "people") @subject @access(read: ["everybody"]) {
+  type Person @entity(key: "key", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) {
     key: String! @constraint(maxLength: 5)
     blocked: [Person!]! @association(type: "blocks", inverse: "blockedby")
   }

@@ -122,5 +122,5 @@ test('a client that rules bind can neither read nor write marks', async () => {
   const input = { type: 'Person', properties: { name: 'ada', [importMarkProperty]: 'key:a' } };
   await expect(
     change(ada, '($input: CreateEntityInput!) { createEntity(input: $input) { __typename } }', { input }),
-  ).rejects.toThrow('belongs to the cluster');
+  ).rejects.toMatchObject({ code: 'FORBIDDEN', message: expect.stringContaining(importMarkProperty) });
 });

@@ -53,10 +53,10 @@ describe.each([
   ['small', 9_000],
   ['large', 2_800_000],
 ])('a %s photo', (_size, bytes) => {
-  test('stays as it is, and its smaller sizes are upright and without metadata', async () => {
+  test('is stored once, and its smaller sizes are upright and without metadata', async () => {
     const file = await photo('public', bytes);
     const cover = await send(file);
-    expect([await send(file), await download(graph.url, cover, file)]).toEqual([cover, 'same']);
+    expect([await send(file), await download(graph.url, cover, file)]).toEqual([cover, 'copy']);
     const { id } = await post('ann', { cover });
     const sizes = `whole: coverDetails { url width height } small: coverDetails(size: SMALL) { url width height }
       large: coverDetails(size: LARGE) { width } albumDetails { url }`;
@@ -77,7 +77,7 @@ describe.each([
     const file = await photo('private', bytes);
     const { id, photo: signed, stored } = await privatePost(file);
     const other = await privatePost(await photo('other', bytes));
-    expect(await download(graph.url, signed, file)).toBe('same');
+    expect(await download(graph.url, signed, file)).toBe('copy');
     const small = await fetch(`${graph.url}/${signed}&size=small`, { method: 'HEAD' });
     expect(small.headers.get('cache-control')).toMatch(/^private, max-age=\d{4}$/);
     const refused = [
@@ -125,7 +125,7 @@ test('no query names or shows the secret that signs addresses', async () => {
 test('a ban and an expired token are answered, although the client is still sending', async () => {
   await using strict = await start({
     schema:
-      'extend type User { isBanned: Boolean @index, face: PrivatePicture } extend scalar Picture @deny(caller: { isBanned: { eq: true } })',
+      'extend type User { isBanned: Boolean @index @access(write: []), face: PrivatePicture } extend scalar Picture @deny(caller: { isBanned: { eq: true } })',
     memory: true,
     port: 0,
     env: { ...steadyEnv, INSTAFACE_ACCOUNTS: '1', INSTAFACE_CLUSTER_SECRET: 'a secret that only this test has' },
@@ -169,7 +169,7 @@ test.each([8, 400_000])(
     padding.writeUInt32BE(bytes);
     const file = Buffer.concat([animation(), padding]);
     const address = await send(file);
-    expect(await download(graph.url, address, file)).toBe('same');
+    expect(await download(graph.url, address, file)).toBe('copy');
     const small = sharp(await (await fetch(`${graph.url}/${address}?size=small`)).bytes());
     expect((await small.stats()).dominant).toEqual({ r: 248, g: 8, b: 8 });
   },

@@ -24,9 +24,9 @@ const first = `extend schema @strict
     isPrivate: Boolean @default(value: false) @index
     strikes: Int @index
     blocked: [Person!]!
-    muted: [Person!]!
+    muted: [Person!]! @association
     likes: Int! @computed(count: "fans", includeHidden: true)
-    fans: [Person!]!
+    fans: [Person!]! @association
   }
   extend type Mutation @deny(caller: { strikes: { gt: 2 } })
   type Club @entity @right(name: "host", who: ["signedIn"], where: { members: { some: { seat: { eq: HOST } } } })
@@ -220,7 +220,7 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
     { 'login: String!': 'login: String! @was(name: "handle")' },
   ],
   'another subject': [
-    { '@subject': '', '@unique': '@unique @subject' },
+    { '@subject': '', '@unique': '@unique @subject @access(read: ["everybody"])' },
     ['Person.handle as the subject'],
     'restore the former subject',
   ],

@@ -27,8 +27,8 @@ function appNamed({ isRenamed }: { readonly isRenamed: boolean }): readonly [sch
   const was = (name: keyof typeof names): string => (isRenamed ? `@was(name: "${name}")` : '');
   const schema = `
     enum State { ${n('DRAFT')} ${was('DRAFT')}  DONE }
-    type ${n('Member')} @entity(key: "${n('login')}", singular: "member") ${was('Member')} { ${n('login')}: String! @subject ${was('login')} }
-    type ${n('Album')} @entity(key: "${n('title')}", singular: "album", plural: "albums") ${was('Album')} @access(write: ["owner"]) {
+    type ${n('Member')} @entity(key: "${n('login')}", singular: "member") ${was('Member')} @access(read: ["everybody"], write: ["everybody"]) { ${n('login')}: String! @subject ${was('login')} }
+    type ${n('Album')} @entity(key: "${n('title')}", singular: "album", plural: "albums") ${was('Album')} @access(read: ["everybody"], write: ["owner"]) {
       ${n('title')}: String! ${was('title')}
       ${n('secret')}: String ${was('secret')} @access(read: ["owner"])
       ${n('state')}: State ${was('state')} @default(value: ${n('DRAFT')})
@@ -48,7 +48,7 @@ function appNamed({ isRenamed }: { readonly isRenamed: boolean }): readonly [sch
     export const join = ({ name }, graph) => graph.create${n('Member')}({ ${n('login')}: name });
     export const record = ({ seconds }, graph) => {
       const album = graph.album({ ${n('title')}: 'one' }) ?? graph.create${n('Album')}({ ${n('title')}: 'one', ${n('secret')}: '1234', ${n('state')}: '${n('DRAFT')}', owner: graph.me });
-      const song = graph.create${n('Job')}({ ${n('seconds')}: seconds, album: { id: album, ${n('since')}: new Date(0) } });
+      const song = graph.operator.create${n('Job')}({ ${n('seconds')}: seconds, album: { id: album, ${n('since')}: new Date(0) } });
       graph.later(finish, { album }, { at: new Date('9000-01-01') });
       return [album];
     };

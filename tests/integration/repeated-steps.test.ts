@@ -66,9 +66,9 @@ describe.each([
   });
 
   test.each([
-    '@deny(read: ["parent+.banned"])',
-    '@right(name: "out", who: ["parent+.banned"]) @deny(read: ["may(out)"])',
-    '@right(name: "out", who: ["banned"]) @deny(read: ["may(out, parent+)"])',
+    '@access(read: ["everybody"]) @deny(read: ["parent+.banned"])',
+    '@access(read: ["everybody"]) @right(name: "out", who: ["parent+.banned"]) @deny(read: ["may(out)"])',
+    '@access(read: ["everybody"]) @right(name: "out", who: ["banned"]) @deny(read: ["may(out, parent+)"])',
   ])('%s holds for everybody beyond 8 steps and in a cycle', async (rules) => {
     const { started, ids } = await startOnStoredChains(rules, env);
     expect(await seenBy(started, 'bob', ids)).toEqual([0]);
@@ -157,7 +157,7 @@ test('the longest of several ways through lists counts', async () => {
 });
 
 test('stored chains that are too long can be changed, moved up and cut, but not made longer', async () => {
-  const { started, ids } = await startOnStoredChains('@deny(read: ["parent+.banned"])', {
+  const { started, ids } = await startOnStoredChains('@access(read: ["everybody"]) @deny(read: ["parent+.banned"])', {
     INSTAFACE_PRELOAD_PERCENT: '0',
   });
   const { write } = started;

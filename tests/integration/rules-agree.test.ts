@@ -170,8 +170,8 @@ test('many counts are exact, and conditions work on a list of any length', async
 test('the leader searches a list once for a whole batch, and refuses a batch whose rules need too many look-ups', async () => {
   const { write, writeMany, tryAs } = await startWithRules(`
     extend type Person { level: Int @index teams: [Team!]! @association(type: "memberof", inverse: "members") }
-    type Team @entity { members: [Person!]! @association(type: "members", inverse: "memberof") }
-    type Task @entity ${Array.from({ length: 30 }, (_, level) => `@access(write: ["team.members"], where: { team: { members: { some: { level: { eq: ${level} } } } } })`).join(' ')} {
+    type Team @entity @access(read: ["everybody"]) { members: [Person!]! @association(type: "members", inverse: "memberof") }
+    type Task @entity @access(read: ["everybody"]) ${Array.from({ length: 30 }, (_, level) => `@access(write: ["team.members"], where: { team: { members: { some: { level: { eq: ${level} } } } } })`).join(' ')} {
       isDone: Boolean
       team: Team @association(type: "taskof", inverse: "tasks")
     }`);

@@ -13,7 +13,7 @@ const schema = `
   type Tag @entity @access(read: ["everybody"]) {
     notes: [Note!]! @association(type: "tags", inverse: "tagged")
   }
-  type Loan @entity @access(read: ["everybody"]) {
+  type Loan @entity @access(read: ["everybody"], write: ["everybody"]) {
     borrower: Person! @association(type: "borrowedby", inverse: "borrows")
   }
   type Note @entity @access(read: ["owner"], write: ["owner"]) {

@@ -21,12 +21,12 @@ const schema = `
     text: String @search
     author: Person! @association(type: "reportedby", inverse: "reported")
   }
-  type Post @entity @deny(read: ["everybody"], caller: { strikes: { some: {} } }) @access(read: ["everybody"]) {
+  type Post @entity @deny(read: ["everybody"], caller: { strikes: { some: {} } }) @access(read: ["everybody"], write: ["everybody"]) {
     text: String
     editorId: ID @index
     likedBy: [Person!]! @association(type: "likedby", inverse: "liked") @access(add: ["target"], remove: ["target"])
   }
-  type Offer @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) @access(read: ["everybody"]) {
+  type Offer @entity @deny(create: ["everybody"], caller: { hasConfirmedEmail: false }) @access(read: ["everybody"], write: ["everybody"]) {
     text: String
   }
   extend type Mutation @deny(caller: { isBanned: { eq: true } }) {

@@ -33,8 +33,8 @@ const schema = `type Tie { rank: Int }
   }`;
 const batch = 'mutation ($input: BatchInput!) { batch(input: $input) { ids } }';
 
-async function start(data: string, env = {}) {
-  const graph = await startPatiently({ data, schema, social: false, port: 0, env });
+async function start(data: string, env = {}, more = '') {
+  const graph = await startPatiently({ data, schema: schema + more, social: false, port: 0, env });
   onTestFinished(() => graph.stop());
   return graph;
 }
@@ -82,7 +82,7 @@ test('a node, a running cluster and a database give the same values', { timeout 
   const data = join(testFolder(), 'data');
   await fill(data);
   vi.mocked(storedData).mockClear();
-  const graph = await start(data, { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' });
+  const graph = await start(data, { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' }, 'extend schema @abandon(data: "accounts")');
   const ofNode = await waitFor('the comparison', () => {
     const result = vi.mocked(storedData).mock.results.at(-1);
     return result?.type === 'return' ? result.value : null;

@@ -107,7 +107,9 @@ test('the texts of long properties that were removed come back, and only imports
     { slug: 'b', body: '語'.repeat(8_000) },
   ]);
   await first.stop();
-  const graph = await startPatiently({ ...options, schema: schemaWith('login: String @unique @subject') });
+  const rest = `extend type Post @access(read: [], write: ["everybody"])
+    extend schema @abandon(data: "Post.body") @abandon(data: "Post.notes")`;
+  const graph = await startPatiently({ ...options, schema: `${schemaWith('login: String @unique @subject')} ${rest}` });
   onTestFinished(() => graph.stop());
   await expectSameAfterImport(graph);
   const operations = [{ createEntity: { type: 'Post', properties: { slug: 'c', login: 'eve', body } } }];
