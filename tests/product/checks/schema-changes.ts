@@ -5,7 +5,7 @@ import { refuses } from '#server/graph/schema-change/findings.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import type { Intent } from '../draw/draw-versions.ts';
 import { allRights, gainsOf, type Gain, type Rights } from '../model/all-rights.ts';
-import { fieldOf, type App } from '../model/app.ts';
+import { fieldOf, type App, type Field } from '../model/app.ts';
 import { withRules } from '../model/features.ts';
 import type { Graph } from '../model/graph.ts';
 import { graphOf, graphWith, hasUnreadable, isCutOff, leadsToFormerType } from '../model/versions.ts';
@@ -166,7 +166,7 @@ export class Judge {
 
   #hasGround(refusal: SchemaFinding, { version, gains, losses }: Comparison): boolean {
     if (refusal.code === 'RIGHTS_GAINED') return gains.some((gain) => says(version.app, refusal, gain));
-    if (refusal.code !== 'MEANING_LOST') return false;
+    if (refusal.code !== 'MEANING_LOST') return this.#hasGroundInData(refusal, version);
     if ([...gains, ...losses].some(({ kind }) => !kind.endsWith('new'))) return true;
     // Stored data cannot tell what a deletion will miss, or who will create and add.
     const { app } = this.running;
@@ -182,6 +182,33 @@ export class Judge {
     if (names.some((name) => stated.has(name) && isCutOff(version, name) && !isCutOff(this.running, name))) return true;
     const read = new Set(JSON.stringify(ofNew).split(/\W/));
     return names.some((name) => read.has(name)) || fields.some(({ onDelete, isRequired }) => onDelete ?? isRequired);
+  }
+
+  /** The grounds of the refusals that need no rule. */
+  #hasGroundInData({ code }: SchemaFinding, version: Version): boolean {
+    const [before, now] = [graphOf(this.running, this.#stored), graphOf(version, this.#stored)];
+    const properties = version.app.types.flatMap(({ name: type, properties: all }) =>
+      all.map((each) => ({ ...each, type })),
+    );
+    const readsOther = ({ type, name }: { readonly type: string; readonly name: string }): boolean =>
+      now.all(type).some((entity) => {
+        const former = before.entities.get(entity.tag);
+        return (
+          former !== undefined && former.values[name] === null && before.value(former, name) !== now.value(entity, name)
+        );
+      });
+    const namesOf = ({ app, renamings }: Version): string =>
+      JSON.stringify([
+        renamings,
+        app.fields.map(({ name }) => name),
+        app.types.map((type) => type.properties.map(({ name }) => name)),
+      ]);
+    if (code === 'WAS_MISSING') return namesOf(version) !== namesOf(this.running);
+    if (code === 'DEFAULT_CHANGED') return properties.some(readsOther);
+    if (code === 'VALUES_UNCHECKED') return properties.some(({ write }) => write !== undefined);
+    const hasSeveral = ({ type, name, isSingle }: Field): boolean =>
+      isSingle === true && now.all(type).some((entity) => now.storedEnds(entity, name).length > 1);
+    return code === 'ENTRIES_HIDDEN' && version.app.fields.some(hasSeveral);
   }
 
   /** A gain that only follows from another one is said at that one. */
