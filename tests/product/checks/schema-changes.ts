@@ -165,7 +165,8 @@ export class Judge {
   }
 
   #hasGround(refusal: SchemaFinding, { version, gains, losses }: Comparison): boolean {
-    if (refusal.code === 'RIGHTS_GAINED') return gains.some((gain) => says(version.app, refusal, gain));
+    if (refusal.code === 'RIGHTS_GAINED')
+      return gains.some((gain) => says(version.app, refusal, gain)) || dependsOnAfter(version.app, refusal);
     if (refusal.code !== 'MEANING_LOST') return this.#hasGroundInData(refusal, version);
     if ([...gains, ...losses].some(({ kind }) => !kind.endsWith('new'))) return true;
     // Stored data cannot tell what a deletion will miss, or who will create and add.
@@ -258,6 +259,16 @@ export class Judge {
 function expectNone(what: string, found: readonly object[], context: readonly object[] = []): void {
   const lines = (all: readonly object[]): string => all.map((each) => `\n  ${JSON.stringify(each)}`).join('');
   ok(found.length === 0, `${what}:${lines(found)}\nbeside:${lines(context)}`);
+}
+
+/**
+ * Whether the right to add or remove has lost its grants, and now follows an update whose grant has `after`. Stored data
+ * cannot tell what will hold afterwards, so the product assumes that it does.
+ */
+function dependsOnAfter(app: App, { subject, message }: SchemaFinding): boolean {
+  const [, type] = /^(?:add|remove) (\w+)\./.exec(withoutRenamings(subject)) ?? [];
+  const { update = [], write = [] } = app.types.find(({ name }) => withNewNames(app, name) === type)?.rules ?? {};
+  return message.includes('its rule is gone') && [...update, ...write].some(({ after }) => after !== undefined);
 }
 
 function statementsOf(app: App): string {
