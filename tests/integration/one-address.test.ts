@@ -166,7 +166,7 @@ test('stored people who share an address stay, sign in, are named by check, and 
   });
   expect(usable).toBe(true);
   expect(text).toContain(
-    `Max@example.org (${member}) and max@example.org (${invited}) and MAX@example.org (${second})`,
+    'such as max@example.org. That concerns 2 stored entities: Person "max@example.org", Person "Max@example.org"',
   );
   await exportGraph({ file, urls, onProgress });
   const copy = await start();

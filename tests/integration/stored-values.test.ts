@@ -23,7 +23,8 @@ vi.mock('#server/cluster/read-view/stored-data.ts', { spy: true });
 
 const timeout = 180_000;
 const people = 1_100;
-const schema = `type Tie { rank: Int }
+const schema = `extend schema @abandon(data: "accounts")
+  type Tie { rank: Int }
   type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["self"]) {
     handle: String!
     essay: String @constraint(maxLength: 20000)

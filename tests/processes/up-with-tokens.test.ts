@@ -73,7 +73,7 @@ test('commands operate a cluster of `up --accounts` by its folder', { timeout: 4
   // Without the folder, a command is a visitor.
   expect(await run(`export graph.jsonl --url ${url}`)).toEqual(ends(1, 'rules hide data of Member, Diary'));
   expect(readFileSync(join(app, 'graph.jsonl'), 'utf8')).toBe(whole);
-  expect(await run(`check --accounts --no-social --url ${url}`)).toEqual(ends(1, 'rules hide some of Member, Diary'));
+  expect(await run(`check --accounts --no-social --url ${url}`)).toEqual(ends(1, 'only operators read all of it'));
   expect(await run(`account bob --operator --url ${url}`)).toEqual(ends(1, 'in --data'));
 
   const signIn = 'mutation { signIn(name: "bob", password: "a phrase of his own") { token } }';
