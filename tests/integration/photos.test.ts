@@ -169,7 +169,8 @@ test.each([8, 400_000])(
     padding.writeUInt32BE(bytes);
     const file = Buffer.concat([animation(), padding]);
     const address = await send(file);
-    expect(await download(graph.url, address, file)).toBe('copy');
+    // Its copy is a WebP file.
+    expect(await download(graph.url, address, file)).toBe(200);
     const small = sharp(await (await fetch(`${graph.url}/${address}?size=small`)).bytes());
     expect((await small.stats()).dominant).toEqual({ r: 248, g: 8, b: 8 });
   },

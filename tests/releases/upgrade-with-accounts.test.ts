@@ -95,7 +95,7 @@ async function startReleased(name: FixtureName) {
   const secretFile = join(testFolder(), 'secret');
   writeFileSync(secretFile, openId.secret);
   const env = {
-    ...fixture.env,
+    ...(name === formerRelease ? fixture.env : fixture.releasedEnv),
     INSTAFACE_ACCOUNTS: '1',
     INSTAFACE_OIDC_ISSUER: openId.issuer,
     INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
@@ -144,7 +144,8 @@ test('accounts of 0.5.0 keep an email address that they share, which leads to th
   const { cluster, last, lines, expectOlderToSignIn } = await startReleased('strict');
   const newer = await joinWithEmail(last, 'newer', 'Shared@example.org', lines);
   expect(newer.outcome).toBe('done');
-  await cluster.replaceAll((options) => ({ ...options, program: ownProgram }));
+  const { env } = readFixture('strict');
+  await cluster.replaceAll((options) => ({ ...options, program: ownProgram, env: { ...options.env, ...env } }));
   await expectOlderToSignIn();
   expect(await useResetLinkTwice(last, 'newer', newer.token, lines)).toEqual(['done', 'BAD_INPUT']);
 });

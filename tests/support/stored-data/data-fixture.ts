@@ -34,6 +34,8 @@ export interface DataFixture {
   readonly schemaFiles: Readonly<Record<string, string>>;
   /** The settings with which nodes find its app, if it has one. It is a copy, with the upgrade steps of the changelog. */
   readonly env: Readonly<Record<string, string>>;
+  /** The same for the unchanged app, which older programs need. */
+  readonly releasedEnv: Readonly<Record<string, string>>;
   /** The file that `instaface backup` wrote. Only fixtures with an app have one. */
   readonly backup: string;
   /** The archive of one node, from 0.3.0 on. Never give it to a node, which would remove its old segments. */
@@ -54,6 +56,7 @@ export function readFixture(name: FixtureName): DataFixture {
     program: join(folder, 'program.tar.gz'),
     schemaFiles: Object.fromEntries(files.map((file) => [file, readFileSync(join(schema, file), 'utf8')])),
     env: settingsOfApp(withUpgradedApp(folder)),
+    releasedEnv: settingsOfApp(folder),
     backup: join(folder, 'backup.db'),
     archive: join(folder, 'archive'),
     export: join(folder, 'export.jsonl.gz'),
