@@ -1,14 +1,17 @@
 // Goal: no careless change of an app starts, each refusal can be accepted, and no harmless change is refused.
 // Method: one app stores its data. `check` at its node, `check` at its database and a start must agree on each edit.
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { compareSchema } from '#server/checks/changes/compare-schema.ts';
+import { withDatabase } from '#server/checks/changes/database-graph.ts';
 import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
+import { defaultDatabase } from '#server/config/service-url.ts';
 import type { Graph, StartOptions } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { refuses } from '#server/graph/schema-change/findings.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { change, newFolder } from './app-with-functions.ts';
 
 const first = `extend schema @strict @accounts @noSocial
@@ -65,7 +68,7 @@ function appIn(folder: string, edits: Edits, more = ''): string {
   return join(folder, 'instaface.graphql');
 }
 
-const root = mkdtempSync(join(tmpdir(), 'instaface-changes-'));
+const root = newFolder();
 const stored = join(root, 'data');
 const running: { graph?: Graph } = {};
 
@@ -91,7 +94,6 @@ beforeAll(async () => {
 afterAll(async () => {
   vi.unstubAllEnvs();
   await running.graph?.stop();
-  rmSync(root, { recursive: true, force: true });
 });
 
 /** Returns the refusals. */
@@ -204,6 +206,21 @@ test('accounts that an option has turned on are missed too', async () => {
   const options = { schema: appIn(folder, { '@accounts': '' }), data: join(folder, 'data'), env };
   await (await startPatiently({ ...options, accounts: true })).stop();
   await expect(startPatiently(options)).rejects.toThrow('ACCOUNTS_DROPPED');
+});
+
+test('in stored data of 0.9.0, whose record does not tell, the credentials of a person show the accounts', async () => {
+  const folder = newFolder();
+  const [schema, data] = [appIn(folder, {}), join(folder, 'data')];
+  const graph = await startPatiently({ schema, data, env, port: 0 });
+  await change(graph.as(null), '{ signUp(input: { handle: "bob" }, password: "a long enough phrase") { token } }');
+  await graph.stop();
+  const withoutAccounts = readNodeSchema({ social: false, functions: '' }, first);
+  const findings = await withDatabase(defaultDatabase(data), ({ record, values }) => {
+    const { running: digests = [], subject = null, inputs = [], rules } = record.ruleInputs ?? {};
+    const ruleInputs = { running: digests, subject, inputs, ...(rules && { rules }) };
+    return compareSchema(withoutAccounts, { record: { ...record, ruleInputs }, values });
+  });
+  expect(findings).toMatchObject([{ code: 'ACCOUNTS_DROPPED', message: expect.stringContaining('Person "bob"') }]);
 });
 
 test('two files of functions are refused, and so is the trigger of a renamed type', async () => {

@@ -93,7 +93,7 @@ test('types of a file are served, kept over a restart, and exported', { timeout:
   const stopped = instaface('check', '--json', '--schema', 'next.graphql', '--data', join(app, 'data'));
   expect(JSON.parse(stopped.stdout)).toMatchObject({
     usable: false,
-    findings: [{ subject: 'Photo.width' }, { subject: 'Owning.since' }],
+    findings: [{ subject: 'Photo.width' }, { subject: 'Owning.since' }, { severity: 'note' }, { severity: 'note' }],
   });
   expect(await up(`${data} --schema next.graphql`)).toContain('ENTITIES_UNREADABLE Photo.width');
   await stop();
