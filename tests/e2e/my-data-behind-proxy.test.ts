@@ -9,7 +9,7 @@ import { findNginx, type NginxProgram, startProxy } from '#tests/support/service
 import { describeWithService } from '#tests/support/services/services.ts';
 
 const types = `
-  extend type User @subject @access(read: ["everybody"])
+  extend type User @subject @access(read: ["everybody"], write: ["self"])
   type Diary @entity @access(read: ["owner"], write: ["owner"]) {
     text: String! @constraint(maxLength: 50000)
     owner: User! @association(type: "keptby", inverse: "keeps", onDelete: CASCADE)

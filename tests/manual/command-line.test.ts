@@ -144,7 +144,7 @@ describePage('docs/reference/command-line.md', (page) => {
     const { line, plain } = commandsOf(page, machine, used);
     machine.write(
       'shop.graphql',
-      'type Customer @entity(key: "mail") @subject @access(read: ["everybody"]) { mail: String! }',
+      'type Customer @entity(key: "mail") @subject @access(read: ["self"], write: ["self"]) { mail: String! }',
     );
     const values = {
       DIR: 'shop',

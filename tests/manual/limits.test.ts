@@ -32,7 +32,7 @@ import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
 const types = `
-  extend type User @subject @access(read: ["everybody"]) { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
+  extend type User @subject @access(read: ["everybody"], write: ["self"]) { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
   type Club @entity @access(read: ["everybody"]) { admin: User @association(type: "ledby", inverse: "leads") }
   type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
   type Box @entity @access(read: ["everybody"], where: { beads: { none: { isRed: { eq: true } } } }) {

@@ -16,14 +16,14 @@ import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 
 const schema = `
-  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
-  type Note @entity @access(read: ["everybody"]) { isMailed: Boolean, takesMs: Int, picture: Picture }
-  type Row @entity @access(read: ["everybody"]) {
+  type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) { handle: String! }
+  type Note @entity @access(read: ["everybody"], write: ["everybody"]) { isMailed: Boolean, takesMs: Int, picture: Picture }
+  type Row @entity @access(read: ["everybody"], write: ["everybody"]) {
     size: Int! @index
     owner: Person @association(type: "ownedby", inverse: "owns", onDelete: CASCADE)
   }
   extend type Person { rows: [Row!]! @association(type: "owns", inverse: "ownedby") }
-  type Essay @entity @access(read: ["everybody"]) { body: String! @constraint(maxLength: 200000) }
+  type Essay @entity @access(read: ["everybody"], write: ["everybody"]) { body: String! @constraint(maxLength: 200000) }
   extend type Query { work(how: String): Int @async @access(call: ["everybody"]) }
   extend type Mutation { send(count: Int!, how: String): Note! @access(call: ["everybody"]) }`;
 
