@@ -72,7 +72,7 @@ function successorsOf({ own, former }: Change, was: AssociationDeclaration, type
   return fields.length > 0 ? fields : added.filter(({ single }) => single === was.single);
 }
 
-function ofRemoved({ own, former, record }: Change, association: AssociationType): readonly Difference[] {
+function ofRemoved({ own, former, named, record }: Change, association: AssociationType): readonly Difference[] {
   const { fromType = '', inverses = [] } = record.associations.get(association) ?? {};
   const was = isOwnAssociationName(own, association) ? typeNamed(own.associations, association)?.type : undefined;
   const [inverse = null] = inverses.length === 1 ? inverses : [];
@@ -87,7 +87,7 @@ function ofRemoved({ own, former, record }: Change, association: AssociationType
           fault: 'associations are stored under this name, which no field has. They are hidden and not deleted',
           remedy: `declare the field again, or add @was to what was renamed. To delete them, run \`instaface purge ${association}\` after the restart`,
         }
-      : { ...takenName(association, was), isNew: former.associations.get(was)?.renamed !== association };
+      : { ...takenName(association, was), isNew: named.associations.get(was)?.renamed !== association };
   return typesIn(fromType).map((type) => {
     const probe = ofLength(type, association, (length) => length > 0);
     return { ...words, subject: association, name: association, probe };

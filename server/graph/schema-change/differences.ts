@@ -24,5 +24,7 @@ export interface Change {
   readonly own: Declarations;
   /** It is `own` if the cluster runs that schema, and for stored data of 0.8.0 and earlier. Nothing is new then. */
   readonly former: Declarations;
+  /** The recorded schema, also if it has the digest of `own`. A `@was` changes no digest, so only this tells a new one. */
+  readonly named: Declarations;
   readonly record: SchemaRecord;
 }

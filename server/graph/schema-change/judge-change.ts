@@ -74,7 +74,8 @@ export async function judgeChange(
 
 export function differencesOf(own: Declarations, record: SchemaRecord): readonly Difference[] {
   const isRunning = record.ruleInputs?.running.includes(own.digest) === true;
-  const change = { own, former: (isRunning ? null : formerDeclarations(record)) ?? own, record };
+  const named = formerDeclarations(record) ?? own;
+  const change = { own, former: isRunning ? own : named, named, record };
   return [appDifferences, typeDifferences, associationDifferences, propertyDifferences]
     .flatMap((find) => find(change))
     .filter(({ probe }) => probe === null || record.keys.has(probe.type));

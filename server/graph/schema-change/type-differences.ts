@@ -64,11 +64,11 @@ export function typeDifferences(change: Change): readonly Difference[] {
 }
 
 function ofRemovedType(change: Change, type: EntityType): readonly Difference[] {
-  const { own, former } = change;
+  const { own, former, named } = change;
   const common = { subject: type, name: type, probe: ofAnyEntity(type) };
   const was = typeNamed(own.entities, type)?.type;
   if (was !== undefined)
-    return [{ ...common, ...takenName(type, was), isNew: former.entities.get(was)?.renamed !== type }];
+    return [{ ...common, ...takenName(type, was), isNew: named.entities.get(was)?.renamed !== type }];
   const removal: Difference = {
     ...common,
     kind: 'typeRemoved',
@@ -122,14 +122,14 @@ function successorsOf({ own, former }: Change, type: EntityType): readonly Entit
     .map((each) => each.renamed ?? each.type);
 }
 
-function ofKeys({ own, former }: Change, declared: EntityDeclaration): readonly Difference[] {
+function ofKeys({ own, former, named }: Change, declared: EntityDeclaration): readonly Difference[] {
   const { type, renamed: typeName = type, key, properties, combinations = [] } = declared;
   const was = former.entities.get(type);
   const remedy = 'change or delete the duplicates first';
   const ofValues = keySpaces(declared).flatMap(({ property: name }): readonly Difference[] => {
     const property = properties.get(name);
     if (property === undefined) return [];
-    const [shown, before] = [propertyName(property), was?.properties.get(name)];
+    const [shown, before] = [propertyName(property), named.entities.get(type)?.properties.get(name)];
     const subject = `${typeName}.${shown}`;
     const valueOf = (entity: Entity) => valueIn(property, entity.properties);
     const shared: Difference = {
