@@ -22,6 +22,7 @@ import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import {
   fixtureNames,
   readFixture,
+  settingsWithoutAccounts,
   type DataFixture,
   type FixtureName,
 } from '#tests/support/stored-data/data-fixture.ts';
@@ -258,7 +259,7 @@ test.each([
   ['jobs', [expect.stringMatching(/Essay\.isDraft[^]*the rule to read Essay/)]],
 ] as const)('a changed type of what a rule reads is judged by the record of the fixture %s', async (name, errors) => {
   const fixture = readFixture(name);
-  const [data, schema] = [testFolder(), fixture.env['INSTAFACE_SCHEMA'] ?? ''];
+  const [data, schema] = [testFolder(), settingsWithoutAccounts(fixture)['INSTAFACE_SCHEMA'] ?? ''];
   cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
   const changed = readFileSync(schema, 'utf8')
     .replace('isDraft: Boolean! @default(value: false)', 'isDraft: Int! @default(value: 0)')
@@ -273,7 +274,7 @@ test.each([
   ['without the rule of a field', ' @access(read: [])', ['read Essay.notes']],
 ])('the recorded rights of 0.9.0 are compared %s', async (_, removed, rights) => {
   const fixture = readFixture('rights');
-  const [data, schema] = [testFolder(), fixture.env['INSTAFACE_SCHEMA'] ?? ''];
+  const [data, schema] = [testFolder(), settingsWithoutAccounts(fixture)['INSTAFACE_SCHEMA'] ?? ''];
   cpSync(join(fixture.data, 'graph.db'), join(data, 'graph.db'));
   writeFileSync(schema, readFileSync(schema, 'utf8').replace(removed, ''));
   const { text } = await checkCommand({ flags: { schema }, data, urls: null, json: true });

@@ -14,6 +14,7 @@ import {
   joinedNodeOptions,
   readContents,
   readFixture,
+  settingsWithoutAccounts,
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
 import { listsOfPrints, readPrints, type PrintEdge } from '#tests/support/stored-data/fixture-gallery.ts';
@@ -46,11 +47,12 @@ describe.each(fixtureNames)('the data of %s', (name) => {
   beforeAll(async () => {
     // Node compiles each copy of the program anew.
     const needsCopy = Object.keys(fixture.schemaFiles).length > 0;
+    const env = settingsWithoutAccounts(fixture);
     cluster = await startSteadyCluster({
       data: fixture.data,
       ...(needsCopy && { program: copyProgram(fixture.schemaFiles).program }),
-      env: fixture.env,
-      overrides: ({ nth }) => ({ env: { ...fixture.env, ...(nth === 1 && sqlOnly) } }),
+      env,
+      overrides: ({ nth }) => ({ env: { ...env, ...(nth === 1 && sqlOnly) } }),
     });
   });
   afterAll(async () => {

@@ -14,6 +14,7 @@ import {
   formerRelease,
   readContents,
   readFixture,
+  settingsWithoutAccounts,
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
 import { listsOfPrints, readPrints } from '#tests/support/stored-data/fixture-gallery.ts';
@@ -116,7 +117,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
   const thisProgram = (options: NodeProcessOptions): NodeProcessOptions => ({
     ...options,
     program: ownProgram,
-    env: { ...options.env, ...(options.id === 'n2' && sqlOnly) },
+    env: { ...options.env, ...settingsWithoutAccounts(fixture), ...(options.id === 'n2' && sqlOnly) },
   });
   await cluster.replaceEach(thisProgram, async (node) => {
     // Each new node copies the cache of another one, which for the first runs the former release.

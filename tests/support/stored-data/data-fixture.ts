@@ -1,5 +1,5 @@
-import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { askForData } from '../cluster/cluster-process.ts';
@@ -84,6 +84,16 @@ function withUpgradedApp(fixtureFolder: string): string {
 export function settingsOfApp(fixtureFolder: string): Readonly<Record<string, string>> {
   const schema = resolve(fixtureFolder, 'app', 'instaface.graphql');
   return existsSync(schema) ? { INSTAFACE_SCHEMA: schema } : {};
+}
+
+/** The settings with which today's nodes serve a fixture without its accounts, so that clients need no tokens. */
+export function settingsWithoutAccounts({ env }: DataFixture): Readonly<Record<string, string>> {
+  const schema = env['INSTAFACE_SCHEMA'];
+  if (schema === undefined) return env;
+  const app = testFolder();
+  cpSync(dirname(schema), app, { recursive: true });
+  appendFileSync(join(app, 'instaface.graphql'), 'extend schema @abandon(data: "accounts")\n');
+  return { INSTAFACE_SCHEMA: join(app, 'instaface.graphql') };
 }
 
 /** Reads everything from a node that `contents` lists. */
