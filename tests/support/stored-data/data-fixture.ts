@@ -73,7 +73,7 @@ function withUpgradedApp(fixtureFolder: string): string {
   const schema = join(folder, 'app', 'instaface.graphql');
   const upgraded = readFileSync(schema, 'utf8')
     .replaceAll(/^(type \w+ @entity(?:\(.*\))?) \{$/gm, (head, type: string) =>
-      head.includes('@access') ? head : `${type} @access(read: ["everybody"], write: ["everybody"]) {`,
+      head.includes('@access') ? head : `${type} @access(read: ["everybody"], write: []) {`,
     )
     .replaceAll(/^ {2}(reviewLater|setReminder)\([^@\n]*$/gm, '$& @access(call: ["everybody"])')
     .replace('type: "describes", inverse: "describedin"', '$&, onDelete: DETACH');
