@@ -31,26 +31,6 @@ test('a default of the wrong type is refused with its line', () => {
   );
 });
 
-test.each([
-  'subscription { cluster @include(if: true) { term } }',
-  'subscription { other: cluster @skip(if: true) { term } cluster @skip(if: false) { term } }',
-  'subscription { ...Root @include(if: true) } fragment Root on Subscription { cluster { term } __typename @include(if: false) }',
-])('the root of a subscription can have a constant condition: %s', async (document) => {
-  const { graph } = await appWith('type Note @entity { text: String }', {});
-  const events = graph.live(document);
-  expect((await events.next()).value).toEqual({ cluster: { term: expect.any(Number) } });
-  await events.return();
-});
-
-test.each([
-  ['subscription { other: cluster @include(if: true) { term } cluster { term } }', 'only one top level field'],
-  ['subscription { cluster @skip(if: true) { term } }', 'must select one top level field'],
-  ['subscription ($is: Boolean! = true) { cluster @include(if: $is) { term } }', 'must not use `@skip` or `@include`'],
-])('a subscription still needs exactly one known root field: %s', async (document, message) => {
-  const { graph } = await appWith('type Note @entity { text: String }', {});
-  await expect(graph.live(document).next()).rejects.toThrow(message);
-});
-
 test('the recorded text of a long rule has one line, and no space within braces', () => {
   const where = `{name: {in: [${Array.from({ length: 20 }, (_, nth) => `"name ${nth}"`).join(', ')}]}}`;
   const text = `type Note @entity @access(read: ["everybody"], where: ${where}) { name: String @index }`;

@@ -7,19 +7,14 @@ import {
   GraphQLError,
   isEnumType,
   isInputObjectType,
-  Kind,
   MaxFragmentReuseRule,
-  OperationTypeNode,
   OverlappingFieldsCanBeMergedRule,
-  SingleFieldSubscriptionsRule,
   specifiedRules,
   StreamDirectiveOnListFieldRule,
   typeFromAST,
   ValuesOfCorrectTypeRule,
   VariablesInAllowedPositionRule,
-  visit,
 } from 'graphql';
-import type { DirectiveNode, SelectionNode } from 'graphql';
 import type { ASTVisitor, GraphQLInputObjectType, GraphQLSchema, ValidationContext, ValidationRule } from 'graphql';
 import { inputMessage } from '#server/declarations/input-values.ts';
 
@@ -38,7 +33,6 @@ const leftOut: ReadonlySet<ValidationRule> = new Set([
 export const validationRules = specifiedRules
   .filter((rule) => !leftOut.has(rule))
   .map((rule) => (rule === VariablesInAllowedPositionRule ? variablePositionsRule : rule))
-  .map((rule) => (rule === SingleFieldSubscriptionsRule ? subscriptionFieldRule : rule))
   .map((rule) => (rule === ValuesOfCorrectTypeRule ? valuesRule : rule));
 
 /** Whether this is the type of a list's `where` or `orderBy`. */
@@ -66,29 +60,6 @@ function valuesRule(context: ValidationContext): ASTVisitor {
   const reportError = (error: GraphQLError): void =>
     context.reportError(new GraphQLError(inputMessageIn(context.getSchema(), error), { nodes: error.nodes ?? null }));
   return ValuesOfCorrectTypeRule(Object.assign(Object.create(context), { reportError }));
-}
-
-/** For clients of 0.8.0: the rule of graphql-js, but the root of a subscription may have a `@skip` or `@include` without a variable. */
-function subscriptionFieldRule(context: ValidationContext): ASTVisitor {
-  const written = context.getDocument();
-  const hasSubscription = written.definitions.some(
-    (each) => each.kind === Kind.OPERATION_DEFINITION && each.operation === OperationTypeNode.SUBSCRIPTION,
-  );
-  if (!hasSubscription) return {};
-  const isKept = ({ directives = [] }: SelectionNode): boolean => directives.every((each) => keeps(each) !== false);
-  const document = visit(written, {
-    SelectionSet: (node) => ({ ...node, selections: node.selections.filter(isKept) }),
-    Directive: (node) => (keeps(node) ? null : undefined),
-  });
-  const rule = SingleFieldSubscriptionsRule(Object.assign(Object.create(context), { getDocument: () => document }));
-  return { Document: () => void visit(document, rule) };
-}
-
-/** Whether a directive keeps its selection. Null: it is no `@skip` or `@include`, or depends on a variable. */
-function keeps({ name, arguments: [condition] = [] }: DirectiveNode): boolean | null {
-  if (condition?.value.kind !== Kind.BOOLEAN) return null;
-  if (name.value === 'include') return condition.value.value;
-  return name.value === 'skip' ? !condition.value.value : null;
 }
 
 /** The rule of graphql-js, which does not see the uses of variables that have a former type. */

@@ -1,6 +1,6 @@
 /** The entity types that the nodes declare, and what their fields take. */
 import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
-import { GraphError, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/import-export/formats/column.ts';
 
 /** What a single value of the property is. Enums and all other scalars are written as text. */
@@ -46,16 +46,10 @@ export async function maySetCreatedAt(client: Client): Promise<boolean> {
 
 /** Whether only operators read undeclared properties. */
 export async function hidesUndeclared(client: Client): Promise<boolean> {
-  try {
-    const { declared } = await client.query<{ readonly declared: { readonly hidesUndeclared: boolean } }>(
-      'query HidesUndeclared { declared { hidesUndeclared } }',
-    );
-    return declared.hidesUndeclared;
-  } catch (error) {
-    // For stored data of 0.5.0, which is checked or exported before an upgrade: its nodes lack the field, and hide no such properties.
-    if (error instanceof GraphError && error.code === 'BAD_INPUT') return false;
-    throw error;
-  }
+  const { declared } = await client.query<{ readonly declared: { readonly hidesUndeclared: boolean } }>(
+    'query HidesUndeclared { declared { hidesUndeclared } }',
+  );
+  return declared.hidesUndeclared;
 }
 
 /** Whether undeclared properties are hidden from this client. Under rules, only operators may set `createdAt`. */

@@ -2,7 +2,7 @@
  * A cluster keeps the data that its schema has given up, and its export has it too. A cluster with the same schema takes
  * all values as they are, since another value could decide a rule otherwise. This finds the lines that it has no place for.
  */
-import { GraphError, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
 import { comparePositions, globalIdOrNull } from '#server/graph/opaque-text.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
@@ -18,14 +18,8 @@ interface SchemaOfNodes {
 }
 
 export async function askForSchema(client: Client): Promise<SchemaOfNodes> {
-  try {
-    const document = 'query SchemaDigest { declared { digest abandoned } }';
-    return (await client.query<{ readonly declared: SchemaOfNodes }>(document)).declared;
-  } catch (error) {
-    // For stored data of 0.8.0, which is exported before an upgrade: its nodes lack the fields.
-    if (error instanceof GraphError && error.code === 'BAD_INPUT') return { digest: null, abandoned: [] };
-    throw error;
-  }
+  const document = 'query SchemaDigest { declared { digest abandoned } }';
+  return (await client.query<{ readonly declared: SchemaOfNodes }>(document)).declared;
 }
 
 /** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */

@@ -8,7 +8,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { filePathsIn } from '#server/modules/files/exported-files.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { askForSchema } from './abandoned-data.ts';
-import { ExportReader, storedTypeOf, unknownRights } from './export-reader.ts';
+import { ExportReader, storedTypeOf } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
 import { type EntityLine } from './graph-file.ts';
 
@@ -81,7 +81,6 @@ export async function exportWith(
  */
 async function checkRights(reader: ExportReader, outline: readonly EntityOutline[]): Promise<readonly string[]> {
   const guarded = await reader.guardedTypes();
-  if (guarded === null) return [unknownRights];
   const needed = reader.types.filter((each) =>
     outline.some(({ type }) => type === storedTypeOf(each) || type === each.type),
   );

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { GraphError, type Client } from '#server/client/client.ts';
+import type { Client } from '#server/client/client.ts';
 import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
 import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
@@ -92,25 +92,12 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return { cluster: data.cluster.id };
   }
 
-  /** The entity types of which rules may hide entities or properties from this client. Null: the nodes do not tell. */
-  async guardedTypes(): Promise<readonly string[] | null> {
-    try {
-      const { declared } = await this.client.query<{
-        readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'mayReadAll'>[] };
-      }>('query Rights { declared { entityTypes { type mayReadAll } } }');
-      return declared.entityTypes.filter(({ mayReadAll }) => !mayReadAll).map(({ type }) => type);
-    } catch (error) {
-      if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
-    }
-    // For stored data of 0.2.1, which is checked or exported before an upgrade: its nodes lack the field.
-    // They refuse a mutation of operators to all others, even if it is skipped.
-    try {
-      await this.client.query('mutation IsOperator { __typename promoteNode(id: "") @skip(if: true) { term } }');
-      return [];
-    } catch (error) {
-      if (error instanceof GraphError && error.code === 'FORBIDDEN') return null;
-      throw error;
-    }
+  /** The entity types of which rules may hide entities or properties from this client. */
+  async guardedTypes(): Promise<readonly string[]> {
+    const { declared } = await this.client.query<{
+      readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'mayReadAll'>[] };
+    }>('query Rights { declared { entityTypes { type mayReadAll } } }');
+    return declared.entityTypes.filter(({ mayReadAll }) => !mayReadAll).map(({ type }) => type);
   }
 
   /** All types to read, with their associations, by their stored names. */
@@ -231,9 +218,6 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return this.client.connection.seen;
   }
 }
-
-export const unknownRights =
-  'The command does not act as an operator, and the nodes are too old to tell whether rules hide data from it.';
 
 /** The name under which the entities of a type are stored, which may be a former one. */
 export function storedTypeOf({ type, renamed }: DeclaredType): string {

@@ -49,7 +49,7 @@ export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promi
 
 /** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
 async function assumedPaths({ options, kinds }: GraphImport): Promise<PathsOfSchema> {
-  if ((await new ExportReader(options.urls).guardedTypes())?.length === 0) return noPaths;
+  if ((await new ExportReader(options.urls).guardedTypes()).length === 0) return noPaths;
   if (kinds === null)
     throw new UsageError(
       `Only operators can import an export so that the rules hold all the time. ${adviceOnExposure}`,
