@@ -33,7 +33,7 @@ describePage('docs/reference/command-line.md', (page) => {
   test.each(['', '--accounts'])('operates a cluster and moves its data: up %s', async (accounts) => {
     const machine = await newMachine();
     const { line, plain, example } = commandsOf(page, machine, used);
-    machine.write('instaface.graphql', types);
+    machine.write('instaface.graphql', `${types} ${accounts && 'extend type Photo @access(read: ["everybody"])'}`);
     await machine.run(`${page.take('instaface schema >')} ${accounts}`);
     expect(machine.read('schema.graphql').includes('signIn(')).toBe(accounts !== '');
     expect(await plain(`schema ${accounts}`)).toBe(machine.read('schema.graphql'));
