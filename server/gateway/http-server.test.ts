@@ -210,7 +210,9 @@ describe('who may ask', () => {
   });
 
   test('a page that came over TLS from a proxy may ask the node that it came from', async () => {
-    const ask = (headers: Record<string, string>) => gateway.post('{ __typename }', {}, headers);
+    const trusting = await serveGateway({ trustedNetwork: true });
+    onTestFinished(() => trusting.close());
+    const ask = (headers: Record<string, string>) => trusting.post('{ __typename }', {}, headers);
     expect((await ask({ origin: 'https://n2.example:8443', host: 'n2.example:8443' })).status).toBe(200);
     // The proxy has changed the host to the node's own address. The browser knows the address of its page.
     expect((await ask({ origin: 'https://social.example', 'sec-fetch-site': 'same-origin' })).status).toBe(200);
