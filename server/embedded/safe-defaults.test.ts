@@ -31,6 +31,11 @@ test.for([
     `${people('isModerator: Boolean @index HERE')}
     type Note @entity @access(read: ["signedIn"], caller: { isModerator: { eq: true } }) { text: String }`,
   ],
+  [
+    'people can sign up with any free handle',
+    `${people().replace('handle: String!', '$& @index HERE')}
+    type Note @entity @access(read: ["signedIn"], caller: { handle: { eq: "admin" } }) { text: String }`,
+  ],
   ['deleting the Group of Post.group', post(withoutGroup, 'group: Group HERE')],
   [
     'deleting the Group of Post.group',

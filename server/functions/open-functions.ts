@@ -112,7 +112,7 @@ function checkExports(loaded: LoadedFile, { asyncFields, entities, file, mutatio
     errors.add(
       file,
       renamed === undefined
-        ? `${name} is neither a mutation that the schema declares nor an entity type, so nothing calls it: do not export it, or make it async for later()`
+        ? `${name} is neither a mutation that the schema declares nor an entity type, so nothing calls it: delete it, do not export it, or make it async for later()`
         : `the type ${name} is now called ${renamed}: rename its function too`,
     );
   }

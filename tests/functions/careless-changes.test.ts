@@ -34,6 +34,7 @@ const first = `extend schema @strict @accounts @noSocial
     currency: String @default(value: "EUR")
     madeAt: Int
     likeIt: [Item!]!
+    manual: File @intended(who: "everybody", may: ["download it"])
   }
   type Order @entity @access(read: ["buyer"], write: ["buyer"]) {
     buyer: Person! @association(onDelete: CASCADE)
@@ -78,8 +79,9 @@ beforeAll(async () => {
     startPatiently({ schema: appIn(join(root, 'app'), edits), env, ...options });
   // The items are older than the default of their currency.
   const older = await start({ ' @default(value: "EUR")': '' });
+  const manual = await older.sendFile(new File(['Switch it on.'], 'manual.txt'));
   await change(older, '($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }', {
-    operations,
+    operations: [...operations, { createItem: { title: 'Lamp', currency: 'EUR', manual } }],
   });
   await older.stop();
   await (await start({})).stop();
@@ -149,6 +151,24 @@ test.for<readonly [string, Edits, refusal: string, said: string]>([
     { 'stock: Int! @default(value: 0)': 'stock: Int! @computed(count: "parts") parts: [Item!]!' },
     'VALUES_HIDDEN Item.stock',
     'computed now',
+  ],
+  [
+    'a list becomes symmetric',
+    { 'likeIt: [Item!]!': '$& @association(of: "likeIt")' },
+    'ENTRIES_HIDDEN Item.likeIt',
+    'only one of their ends',
+  ],
+  [
+    'a unique property comes with a default',
+    { 'madeAt: Int': '$& sku: String! @unique @default(value: "x")' },
+    'KEY_CONFLICTS Item.sku',
+    '"x"',
+  ],
+  [
+    'public files become private',
+    { 'manual: File': 'manual: PrivateFile' },
+    'ENTITIES_UNREADABLE Item.manual',
+    'could still download',
   ],
   ['accounts are dropped', { '@accounts': '' }, 'ACCOUNTS_DROPPED @accounts', 'every client is an operator'],
   [

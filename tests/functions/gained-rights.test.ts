@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { SchemaFinding } from '#server/checks/changes/schema-finding.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
+import { withIntentions } from '#tests/support/intentions.ts';
 import { newFolder } from './app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
@@ -18,13 +19,13 @@ const first = `extend schema @strict
     isShy: Boolean @index
     avatar: Post
     friends: [Person!]! @access(read: ["self"])
-    blocked: [Person!]!
+    blocked: [Person!]! @association
     circle: [Person!]! @through(paths: ["blocked"]) @access(read: ["self", "blocked"])
   }
   type Post @entity @access(read: ["author"], write: ["author"]) @deny(read: ["author.blocked"])
     @access(read: ["everybody"], where: { author: { isPrivate: { eq: false } } }) {
     author: Person! @association(onDelete: CASCADE)
-    reviewers: [Person!]!
+    reviewers: [Person!]! @association
   }
   type Report @entity @access(read: ["signedIn"], caller: { role: { eq: ADMIN } }) { post: Post }`;
 
@@ -52,7 +53,7 @@ async function storedApp() {
   const folder = newFolder();
   const [data, file] = [join(folder, 'data'), join(folder, 'next.graphql')];
   const start = (text: string) => {
-    writeFileSync(file, text);
+    writeFileSync(file, withIntentions(text, { social: false }));
     return startPatiently({ data, schema: file, social: false, port: 0 });
   };
   let [graph, running] = [await start(first), first];
@@ -76,7 +77,7 @@ async function storedApp() {
     write,
     /** If the schema is refused, the former one runs again. */
     async deploy(text: string) {
-      writeFileSync(file, text);
+      writeFileSync(file, withIntentions(text, { social: false }));
       const atNode = await check({ data: null, urls: [graph.url ?? ''] });
       await graph.stop();
       const { advice, errors, findings, usable } = await check({ data, urls: null });
@@ -157,6 +158,21 @@ test.for<readonly [string, Edits, string, string]>([
     'delete Person.avatar',
     'delete 1 of 5 people by deleting their avatar',
   ],
+  ['a grant is widened', { 'eq: ADMIN': 'in: [ADMIN, USER]' }, 'read Report', '4 people'],
+  ['a denial is removed', { '@deny(read: ["author.blocked"])': '' }, 'read Post', 'no longer denied to author.blocked'],
+  [
+    'a report goes with its post',
+    { '{ post: Post }': '{ post: Post @association(onDelete: CASCADE) }' },
+    'delete Report.post',
+    'delete 1 of 1 reports',
+  ],
+  [
+    'a condition is gone',
+    { ', where: { author: { isPrivate: { eq: false } } }': '' },
+    'read Post',
+    'Visitors can now read 1 of 2 posts',
+  ],
+  ['the caller is gone', { ', caller: { role: { eq: ADMIN } }': '' }, 'read Report', '4 people'],
 ])('refused until it is accepted: %s', async ([, edits, right, said]) => {
   const app = await storedApp();
   const refusal = await app.deploy(edited(edits));
@@ -172,19 +188,11 @@ test.for<readonly [string, Edits, string, string]>([
     'read Post',
     'Person "bob" can now read 1 of 2 posts',
   ],
-  ['a grant is widened', { 'eq: ADMIN': 'in: [ADMIN, USER]' }, 'read Report', '4 people'],
-  ['a denial is removed', { '@deny(read: ["author.blocked"])': '' }, 'read Post', 'no longer denied to author.blocked'],
   [
     'a field is opened',
     { 'String @access(read: ["self"])': 'String @access(read: ["everybody"])' },
     'read Person.phone',
     'Visitors',
-  ],
-  [
-    'a report goes with its post',
-    { '{ post: Post }': '{ post: Post @association(onDelete: CASCADE) }' },
-    'delete Report.post',
-    'delete 1 of 1 reports',
   ],
 ])('starts with its numbers: %s', async ([, edits, right, said]) => {
   const result = await (await storedApp()).deploy(edited(edits));
@@ -200,7 +208,7 @@ test.for<readonly [string, Edits]>([
   ['a narrower rule', { 'read: ["everybody"], where': 'read: ["signedIn"], where' }],
   [
     'a grant to a new list',
-    { 'read: ["author"]': 'read: ["author", "guests"]', 'reviewers:': 'guests: [Person!]! reviewers:' },
+    { 'read: ["author"]': 'read: ["author", "guests"]', 'reviewers:': 'guests: [Person!]! @association reviewers:' },
   ],
   [
     'a migrated flag is dropped',
@@ -219,7 +227,7 @@ test('an added grant is refused if it reads a property that is not filled', asyn
 
 test('a list that returns gives its old entries no right unasked', async () => {
   const app = await storedApp();
-  await app.deploy(edited({ 'reviewers: [Person!]!': '' }));
+  await app.deploy(edited({ 'reviewers: [Person!]! @association': '' }));
   const { found, said } = await app.deploy(edited({ 'read: ["author"]': 'read: ["author", "reviewers"]' }));
   expect(found).toContain('RIGHTS_GAINED read Post');
   expect(said).toContain('Post.reviewers still has what an earlier schema has stored');
@@ -260,9 +268,9 @@ test.for([
   const schema = (path: string, list: string) =>
     `${edited({
       'read: ["author"], write: ["author"]': `read: ["author", "${path}"], write: ["author"]`,
-      'reviewers: [Person!]!': `${list} reviews: [Review!]! @association(of: "post")`,
+      'reviewers: [Person!]! @association': `${list} reviews: [Review!]! @association(of: "post")`,
     })} type Review @entity @access(read: ["person"], create: ["post.${path}"]) { post: Post person: Person }`;
-  await app.deploy(schema('reviewers', 'reviewers: [Person!]!'));
+  await app.deploy(schema('reviewers', 'reviewers: [Person!]! @association'));
   if (isMigrated) await app.write([{ createReview: { post: app.ids[4], person: app.ids[0] } }]);
   const { found } = await app.deploy(schema('reviews.person', ''));
   expect(found.filter((each) => !each.startsWith('RIGHTS_WIDENED create'))).toEqual(refused);

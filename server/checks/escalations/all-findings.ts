@@ -4,7 +4,7 @@ import type { Finding } from './finding.ts';
 import { forgedAuthors, misplacedEntities } from './foreign-writes.ts';
 import { publicFiles, publishingDeletions } from './leaks.ts';
 import { hiddenEnds, otherEntries } from './loose-ends.ts';
-import { escalatedRights, escalatedRoles } from './own-escalations.ts';
+import { chosenNames, escalatedRights, escalatedRoles } from './own-escalations.ts';
 import { rightsIn } from './rights.ts';
 import type { Search } from './search.ts';
 
@@ -13,6 +13,7 @@ export function findingsOf(search: Search): readonly Finding[] {
   const rights = rightsIn(search);
   const finders = [
     escalatedRoles,
+    chosenNames,
     otherEntries,
     escalatedRights,
     shedEntries,

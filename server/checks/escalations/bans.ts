@@ -1,13 +1,13 @@
 /** Finds bans that do not hold, and blocks that hold against the wrong people. */
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import { entityRights, type Clause } from '#server/graph/rules/access-rules.ts';
+import { pathOf, entityRights, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { deleting, nameOfEdge, setting } from './changes.ts';
 import { allows, applies, needsRole, ofEdge, ofEntity, partsOf } from './demands.ts';
 import { whoIn, type Finding } from './finding.ts';
 import { limiting } from './fixes.ts';
-import { pathOf, type Right } from './rights.ts';
+import { type Right } from './rights.ts';
 import { valueText } from './rule-texts.ts';
 import type { Search, Way } from './search.ts';
 import { fits, havingValue, isClient, knownOf, valuesMeeting } from './symbolic-graph.ts';

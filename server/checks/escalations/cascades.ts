@@ -1,10 +1,10 @@
 /** Finds `onDelete: CASCADE` at the wrong end, by which people delete what stands above their own data. */
+import { pathOf } from '#server/graph/rules/access-rules.ts';
 import { associationsFrom } from '#server/graph/declarations.ts';
 import { cascadesUpwards } from '#server/graph/rules/upward-cascades.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { nameOfEdge } from './changes.ts';
 import type { Finding } from './finding.ts';
-import { pathOf } from './rights.ts';
 import type { Search } from './search.ts';
 import { typesAt } from './symbolic-graph.ts';
 

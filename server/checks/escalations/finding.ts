@@ -1,8 +1,8 @@
+import { pathOf } from '#server/graph/rules/access-rules.ts';
 import type { Edit } from '../advice/edits.ts';
 import type { recipes } from '#server/declarations/recipes.ts';
 import type { Change } from './changes.ts';
 import { needsRole } from './demands.ts';
-import { pathOf } from './rights.ts';
 import type { Way } from './search.ts';
 
 /** Something that the rules allow, and that their author has probably not seen. */

@@ -1,4 +1,5 @@
 /** Proposes edits for each kind of finding, the best first. They are guesses: `../advice/adviser.ts` tries them, and drops the bad ones. */
+import { pathOf } from '#server/graph/rules/access-rules.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import { associationName, propertyName } from '#server/graph/schema-names.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -8,7 +9,6 @@ import type { Edit } from '../advice/edits.ts';
 import { nameOfEdge, needsValue } from './changes.ts';
 import { asStated, grants, needsRole, ofEdge, ofEntity, ofProperty } from './demands.ts';
 import { standingIn, type Attempt } from './ordinary.ts';
-import { pathOf } from './rights.ts';
 import { directivesText, limitText, statedGrant, statementOf, valueText } from './rule-texts.ts';
 import type { Grant, Limit, Statement } from './rule-texts.ts';
 import type { Way } from './search.ts';

@@ -1,12 +1,12 @@
 /** Finds data that the rules hide, and that a default gives away. */
 import { declaredAssociation, typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { conditionsIn, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { pathOf, conditionsIn, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { leadsToClient } from '#server/graph/rules/client-conditions.ts';
 import { anyOf, negatedConditions, not, withoutIds } from '#server/graph/rules/logic.ts';
 import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import type { Finding } from './finding.ts';
-import { pathOf, type Right } from './rights.ts';
+import { type Right } from './rights.ts';
 import type { Search } from './search.ts';
 
 /** A `File` or a `Picture` is served to whoever has its URL, whatever the rules of its entity are. */

@@ -1,12 +1,12 @@
 /** Finds rules that do not say what they seem to, even if nobody changes anything. */
 import { associationsFrom } from '#server/graph/declarations.ts';
-import { isOpen, noRule } from '#server/graph/rules/access-rules.ts';
+import { pathOf, isOpen, noRule } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
 import { elsewhere, nameOfEdge } from './changes.ts';
 import { allows, asStated, ofEntity, partsOf, type Demand } from './demands.ts';
 import type { Finding } from './finding.ts';
 import { fixOfHiddenEnd, fixOfOtherEntry } from './fixes.ts';
-import { pathOf, type Right } from './rights.ts';
+import { type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
 import { isSame, typesAt, type Edge } from './symbolic-graph.ts';
 

@@ -1,8 +1,9 @@
 /** Finds the changes by which people give themselves a right. */
 import { declaredInverse } from '#server/graph/declarations.ts';
-import { clausesOf, type Clause } from '#server/graph/rules/access-rules.ts';
+import { allRules, pathOf, clausesOf, type Clause } from '#server/graph/rules/access-rules.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
-import { creating, deleting, linking, setting, waysToMake, type Change } from './changes.ts';
+import { creating, deleting, linking, setting, waysToMake, nameOfProperty, type Change } from './changes.ts';
 import { allows, grants, needsRole, ofEntity, type Demand } from './demands.ts';
 import { whoAfterwards, whoIn, type Finding } from './finding.ts';
 import { fixOfChange, fixOfOwnInvitation } from './fixes.ts';
@@ -15,9 +16,9 @@ import {
   standingIn,
   type Attempt,
 } from './ordinary.ts';
-import { entryTypes, holderOf, pathOf, type Right } from './rights.ts';
+import { entryTypes, holderOf, type Right } from './rights.ts';
 import type { Search, Way } from './search.ts';
-import { holds, isClient, reversed, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
+import { holds, isClient, propertyOf, reversed, type Edge, type SymbolicEntity } from './symbolic-graph.ts';
 
 const recipeOfAct = {
   create: 'groups',
@@ -124,6 +125,29 @@ export function* escalatedRoles(search: Search, rights: readonly Right[]): Gener
             };
           }
     }
+}
+
+/** With accounts, people choose their names. So a role that goes by a name belongs to whoever takes it first. An email address is confirmed. */
+export function* chosenNames({ empty }: Search): Generator<Finding> {
+  const { entities, hasAccounts, rules } = empty.declarations;
+  const subject = hasAccounts === true && rules?.subject?.isEmail !== true ? rules?.subject : null;
+  const property = subject && entities.get(subject.type)?.properties.get(subject.property);
+  if (!rules || !subject || !property || rules.types.get(subject.type)?.create.grants?.length === 0) return;
+  const asksForName = ({ caller }: Clause): boolean =>
+    leafConditions(caller?.where ?? []).some(
+      (each) => each.kind === 'value' && propertyOf(empty, empty.client, each) === property,
+    );
+  for (const { location } of allRules(rules).flatMap(({ grants }) => grants?.filter(asksForName) ?? []))
+    yield {
+      place: nameOfProperty(empty, { entity: empty.client, property }),
+      who: 'self',
+      privilege: 'take a role',
+      action: `people can sign up with any free ${propertyName(property)} that a caller names`,
+      hint: 'let the rule ask for a property with @access(write: [])',
+      recipe: 'appRoles',
+      edits: () => [],
+      location,
+    };
 }
 
 /** What a role needs can also be stated when an entity is created, as at signing up. */

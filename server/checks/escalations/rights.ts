@@ -6,7 +6,6 @@ import {
   entityRights,
   namedRightKey,
   propertyRights,
-  type Clause,
   type Rule,
 } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -84,9 +83,4 @@ export function holderOf({ declarations }: SymbolicGraph, { via }: SymbolicEntit
 export function entryTypes(rights: readonly Right[]): ReadonlySet<string> {
   const ways = rights.flatMap((right) => right.ways);
   return new Set(ways.flatMap((way) => way.edges.flatMap(({ to }) => (holderOf(way, to) ? to.type : []))));
-}
-
-/** The path of a clause as the schema states it. */
-export function pathOf({ text }: Clause): string {
-  return text.replace(/ (where \{|after \{|if the caller has \{|at a ).*/s, '');
 }

@@ -2,12 +2,11 @@
 import { Kind, parseConstValue, type ConstObjectFieldNode } from 'graphql';
 import { memberText } from '#server/declarations/input-values.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
-import { clausesOf, textsOf, type Clause } from '#server/graph/rules/access-rules.ts';
+import { pathOf, clausesOf, textsOf, type Clause } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName, shownText } from '#server/graph/schema-names.ts';
 import type { StatedGrant } from '../advice/edits.ts';
 import { nameOfProperty } from './changes.ts';
 import type { Demand } from './demands.ts';
-import { pathOf } from './rights.ts';
 import type { Way } from './search.ts';
 import type { ListedValue } from './symbolic-graph.ts';
 

@@ -20,7 +20,7 @@ import { Supervisor } from './supervisor.ts';
 const readyBoundMs = 60_000;
 const demoTimeoutMs = 30_000;
 const startingFresh =
-  'If you do not need the stored data, start again with --fresh, which deletes all of it: `npm start -- --fresh`, or `npx instaface up --fresh`.';
+  'If you do not need the stored data, start again with --fresh after your command, which deletes all of it. With npm, that is `npm start -- --fresh`.';
 
 export interface UpCommand extends PrepareOptions {
   /** Undefined: only in the folder of a demo. */

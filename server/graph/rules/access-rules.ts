@@ -93,6 +93,11 @@ export function textsOf(clauses: readonly Clause[]): readonly string[] {
   return [...new Set(clauses.map(({ text }) => text))];
 }
 
+/** The path of a clause as the schema states it. */
+export function pathOf({ text }: Clause): string {
+  return text.replace(/ (where \{|after \{|if the caller has \{|at a ).*/s, '');
+}
+
 /** The end of a refusal, so that the author of an app need not guess which rule has refused. */
 export function explained({ grants, denials, missing }: Rule): string {
   if (missing !== undefined) return ` (${missing})`;

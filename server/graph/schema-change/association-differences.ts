@@ -122,6 +122,16 @@ function ofField({ own, former, record }: Change, declared: AssociationDeclarati
       fault: 'it was a list, and shows only the newest of several entries',
       remedy: 'keep the list until each entity has at most one entry',
     });
+  if (inverse === association && was !== undefined && was.inverse !== association)
+    differences.push({
+      kind: 'entriesHidden',
+      subject,
+      name: `${data} as one-way`,
+      isNew: true,
+      probe: ofLength(type, association, (length) => length > 0),
+      fault: 'it becomes symmetric, but its stored associations would show at only one of their ends',
+      remedy: 'add a symmetric field with another name first, then fill it, and then remove this one',
+    });
   const ends = [found?.toType, record.associations.get(inverse ?? '')?.fromType].flatMap((each) => each ?? []);
   for (const target of new Set(ends.flatMap(typesIn).filter((each) => !isOneOf(toType, each))))
     differences.push({

@@ -222,7 +222,9 @@ function ofUnfitValues({ owner, property, record, was }: Field): readonly Fault[
       const value = isTextReference(stored) ? 'a long text' : stored;
       return value !== null && !(isReadable(property, value) && itemsOf(value).every(isFit));
     },
-    fault: `stored values do not fit ${values === undefined ? `the type ${list ? `[${kind}]` : kind}` : 'its enum'}, so the field would fail or show another value`,
+    fault: becomesPrivate(property, was)
+      ? 'its stored files were sent as public ones, so anybody who has their URLs could still download them'
+      : `stored values do not fit ${values === undefined ? `the type ${list ? `[${kind}]` : kind}` : 'its enum'}, so the field would fail or show another value`,
     remedy:
       'add an optional property with another name first, then migrate the stored data into it, and then remove this one',
   };
@@ -251,8 +253,12 @@ function isAltered(property: PropertyDeclaration, item: JsonValue, was: Property
   if (item === null || isOfKind(property, item) || kind === 'String' || kind === 'ID') return false;
   if (kind === 'Boolean') return item !== 0 && item !== 1;
   if (kind === 'Int' || kind === 'Float') return typeof item === 'string' && String(Number(item)) !== item;
-  // A path stays that of its file, whichever scalar of files declares it.
-  return kind === 'DateTime' || !/File|Picture/.test(was?.kind ?? '');
+  // A path stays that of its file, whichever scalar of files declares it. So a public file stays public.
+  return kind === 'DateTime' || !/File|Picture/.test(was?.kind ?? '') || becomesPrivate(property, was);
+}
+
+function becomesPrivate({ kind }: PropertyDeclaration, was: PropertyDeclaration | undefined): boolean {
+  return kind.startsWith('Private') && /^(File|Picture)$/.test(was?.kind ?? '');
 }
 
 /** Stored values stay readable, so a tighter `@constraint` is only reported. */

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto';
 import { isOneOf, typesIn, type AssociationDeclaration } from '../declarations.ts';
 import type { Conditions } from '../query/indexed-query.ts';
-import { clausesOf, isOpen, nobody, textsOf, type Clause, type Rule } from '../rules/access-rules.ts';
+import { clausesOf, isOpen, nobody, pathOf, textsOf, type Clause, type Rule } from '../rules/access-rules.ts';
 import { never } from '../rules/logic.ts';
 import { isStatedByApp } from '../rules/read-rights.ts';
 import { revealedBy } from '../rules/revealed.ts';
@@ -98,12 +98,12 @@ function changed(change: SchemaChange, right: Right, former: Right): Found {
   };
 }
 
-/** Grants that are only added or widened, and denials that are only removed or narrowed, over data that has kept its meaning. */
+/** Grants that are only added, or that name more people than the former ones, over data that has kept its meaning. */
 function statedGains(change: SchemaChange, right: Right, former: Right): Suspect['stated'] {
   const [now, was] = [right.rule, former.rule];
   const [grants, formerGrants] = [now, was].map(({ grants: stated }): Rule => ({ grants: stated, denials: [] }));
   if (isMissing(right, former) || grants === undefined || formerGrants === undefined) return noneStated;
-  if (beginsToAdd(change, right)) return noneStated;
+  if (beginsToAdd(change, right) || losesLimit(now, was)) return noneStated;
   const isFirstGrant = former.owners !== undefined && right.owners === undefined;
   if (!isFirstGrant && former.owners?.ends !== right.owners?.ends) return noneStated;
   // The only grant of a rule leaves the denials that it inherits to the rule. Beside another grant, it contains them.
@@ -113,6 +113,20 @@ function statedGains(change: SchemaChange, right: Right, former: Right): Suspect
   const unsettled = now.denials.filter((denial) => !isSettled(denial));
   const misread = was.denials.filter((denial) => unsettled.some((each) => isIn(each, denial) || isIn(denial, each)));
   return { granted: now.grants === null ? [] : anyClause(now.grants.filter(isSettled)), denied: anyClause(misread) };
+}
+
+/** Whether a denial is gone, or a grant names the same people under other conditions. Deleting a few words does that, and states nothing. */
+function losesLimit(now: Rule, was: Rule): boolean {
+  const grantsOf = ({ grants, openedBy }: Rule): readonly Clause[] => grants ?? openedBy ?? [];
+  const denied = textsOf([...now.denials, ...grantsOf(now).flatMap(({ exceptions = [] }) => exceptions)]);
+  const pathsOnlyIn = (rule: Rule, other: Rule): readonly string[] =>
+    grantsOf(rule).flatMap((grant) =>
+      textsOf(grantsOf(other)).includes(grant.text) ? [] : pathOf(grant).split(' and '),
+    );
+  return (
+    was.denials.some(({ text }) => !denied.includes(text)) ||
+    pathsOnlyIn(was, now).some((path) => pathsOnlyIn(now, was).includes(path))
+  );
 }
 
 /** For stored data of 0.9.0: unless its schema was strict, a grant to create, update or delete replaced those of `write`. */
@@ -244,8 +258,8 @@ function deleting({ former: { declarations }, own, record }: SchemaChange, type:
   if (now.onDelete !== 'CASCADE') return null;
   const [at, reason] = [{ ...right, right: 'delete' }, `${right.place} has CASCADE`];
   // Even if they may delete both, people do not expect to lose their account with its picture.
-  if (cascadesUpwards(own, now)) return { ...common, at, reason, stated: noneStated };
-  return { ...common, at, reason, before: mayDelete(declarations, now.fromType) };
+  const before = cascadesUpwards(own, now) ? never : mayDelete(declarations, now.fromType);
+  return { ...common, at, reason, before, stated: noneStated };
 }
 
 function appliesAlike(was: AssociationDeclaration | undefined, now: AssociationDeclaration): boolean {

@@ -131,7 +131,7 @@ function ofKeys({ own, former, named }: Change, declared: EntityDeclaration): re
     if (property === undefined) return [];
     const [shown, before] = [propertyName(property), named.entities.get(type)?.properties.get(name)];
     const subject = `${typeName}.${shown}`;
-    const valueOf = (entity: Entity) => valueIn(property, entity.properties);
+    const valueOf = (entity: Entity) => valueIn(property, entity.properties) ?? property.defaultValue;
     const shared: Difference = {
       kind: 'keyShared',
       subject,

@@ -98,7 +98,9 @@ export class Judge {
     const advised = advisedRenamings(findings);
     for (const each of advised) expectNone(`@was for ${JSON.stringify(each)} opens`, this.#openedBy(each, change));
     if (intent === 'harmless') expectNone('a harmless change has', [...gains, ...losses, ...said]);
-    if (intent === 'plain') expectNone('a stated gain is refused by', refusals);
+    // A grant to everybody replaces the others, so it cannot be told from one of them that has lost its conditions.
+    const ofOthers = refusals.filter(({ message }) => !/granted to everybody\b/.test(message));
+    if (intent === 'plain') expectNone('a stated gain is refused by', ofOthers);
     expectNone(
       'nothing is gained or lost for',
       refusals.filter((refusal) => !this.#hasGround(refusal, change)),

@@ -59,18 +59,6 @@ const plainEdits = {
     (place) => hasGrant(place) && isNoNamedRight(place),
     (draws, app, place) => [...(place.rule ?? []), drawStatement(draws, app, place)],
   ),
-  'a grant loses its conditions': ofStatement(
-    (each, place) => isGrant(each) && isNoNamedRight(place) && (each.where ?? each.caller ?? each.and) !== undefined,
-    (_draws, _app, each) => [{ ...each, where: undefined, caller: undefined, and: undefined }],
-  ),
-  'a denial is removed': ofStatement(
-    (each) => !isGrant(each),
-    () => [],
-  ),
-  'a denial is narrowed': ofStatement(
-    (each) => !isGrant(each),
-    (draws, app, each, place) => [narrowed(draws, app, each, place)],
-  ),
 } satisfies Record<string, Edit>;
 
 /** They can also change the schema of a whole run, with its own renamings. */
@@ -92,6 +80,18 @@ export const carelessEdits = {
 } satisfies Record<string, Edit>;
 
 const otherEdits = {
+  'a grant loses its conditions': ofStatement(
+    (each, place) => isGrant(each) && isNoNamedRight(place) && (each.where ?? each.caller ?? each.and) !== undefined,
+    (_draws, _app, each) => [{ ...each, where: undefined, caller: undefined, and: undefined }],
+  ),
+  'a denial is removed': ofStatement(
+    (each) => !isGrant(each),
+    () => [],
+  ),
+  'a denial is narrowed': ofStatement(
+    (each) => !isGrant(each),
+    (draws, app, each, place) => [narrowed(draws, app, each, place)],
+  ),
   'a rule is added': ofRule(
     (place) => !hasGrant(place),
     (draws, app, place) => [...(place.rule ?? []), drawStatement(draws, app, place)],
@@ -168,7 +168,7 @@ const otherEdits = {
 
 export const edits = { ...harmlessEdits, ...plainEdits, ...carelessEdits, ...otherEdits };
 
-/** What a change is meant to be. `plain`: it only adds or widens grants, and removes or narrows denials. */
+/** What a change is meant to be. `plain`: it only adds grants. */
 export type Intent = 'harmless' | 'plain' | 'any';
 
 /** One edit, or several at once. */
