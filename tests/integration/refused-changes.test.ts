@@ -306,7 +306,10 @@ test.for<readonly [string, Edits]>([
     'defaults decide nothing',
     { 'value: false': 'value: true', 'isShy: Boolean': 'isShy: Boolean @default(value: false)' },
   ],
-  ['short lists become single', { 'muted: [Person!]!': 'muted: Person', 'bans: [Ban!]!': 'bans: Ban' }],
+  [
+    'short lists become single',
+    { 'muted: [Person!]!': 'muted: Person', 'blocked: [Person!]!': '$& @association', 'bans: [Ban!]!': 'bans: Ban' },
+  ],
 ])('accepted: %s', async ([, edits]) => {
   expect((await (await storedApp()).deploy(edited(edits))).lost).toEqual([]);
 });

@@ -412,7 +412,8 @@ test('single associations are replaced in any number, also those that were lists
   const data = testFolder();
   const startWith = async (type: string): Promise<Graph> => {
     const types = `extend type User { mentor: ${type} @association(type: "learnsfrom", inverse: "teaches")
-      pupils: [User!]! @association(type: "teaches", inverse: "learnsfrom") }`;
+      pupils: [User!]! @association(type: "teaches", inverse: "learnsfrom") }
+      extend schema @abandon(data: "learnsfrom as a list")`;
     const started = await startPatiently({ schema: types, data, port: 0 });
     onTestFinished(() => started.stop());
     return started;

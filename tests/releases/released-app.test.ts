@@ -114,13 +114,11 @@ describe.each([
 
   test('a picture has the same bytes', async () => {
     const { cover } = await album((await signIn(url(), 'noor')).token);
-    // In a strict app, only operators get the original.
-    const sent = await (isSince('strict')
-      ? fetch(`${url()}/pictures/export?address=${cover}`, {
-          method: 'POST',
-          ...bearing((await signIn(url(), 'mira')).token),
-        })
-      : fetch(`${url()}/${cover}`));
+    // Only operators get the original.
+    const sent = await fetch(`${url()}/pictures/export?address=${cover}`, {
+      method: 'POST',
+      ...bearing((await signIn(url(), 'mira')).token),
+    });
     expect(Buffer.from(await sent.arrayBuffer())).toEqual(coverBytes);
   });
 

@@ -2,6 +2,9 @@ import { schemaWith, type ServedSchema } from './test-gateway.ts';
 
 /** People, clubs, photos and comments, with rules of all kinds. */
 export const clubSchema: ServedSchema = schemaWith(`
+extend type User @access(read: ["everybody"], write: ["everybody"])
+extend type Status @access(read: ["everybody"], write: ["everybody"])
+
 "A person."
 type Person @entity(key: "login", plural: "people") @access(read: ["everybody"], write: ["self"]) {
   "The subject of their token."

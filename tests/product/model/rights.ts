@@ -144,10 +144,14 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
         const entity = graph.arriveAt(tag ?? '');
         return tag === null || (entity !== undefined && holds(entity));
       };
+      // As with `caller`, only a denial counts for a person who is just created.
+      const isSignedIn = (statement.isDenial ? after : before).personOf(actor) !== undefined;
       return (
+        (isSignedIn || parts.every(({ path }) => path !== 'signedIn')) &&
         parts.every((part) =>
           holdsAt(startOf(part.path), (at) => graph.leads(part.inherits ?? part.path, at, actor)),
-        ) && holdsAt(where ? self : null, (own) => graph.meets(actor, own, where))
+        ) &&
+        holdsAt(where ? self : null, (own) => graph.meets(actor, own, where))
       );
     });
   };

@@ -18,7 +18,9 @@ export type Accepting = 'open' | 'open|abandon';
 /** The lines with these directives that the findings advise. */
 export function advisedLines(findings: readonly SchemaFinding[], directives: Accepting): string[] {
   const line = new RegExp(`extend schema @(?:${directives})\\((?:[^()"]|"[^"]*")*\\)`, 'g');
-  return [...new Set(findings.flatMap(({ advice }) => advice.match(line) ?? []))];
+  // A new rule for writing loses no data, so the author always accepts the stored values.
+  const unchecked = /extend schema @abandon\(data: "[^"]* as unchecked"\)/g;
+  return [...new Set(findings.flatMap(({ advice }) => advice.match(line) ?? advice.match(unchecked) ?? []))];
 }
 
 /** Each `@was` that the findings advise for a field, by the names in the schema. */

@@ -180,8 +180,13 @@ function typeText(app: App, { name, isBuiltIn, key, combination, properties, rul
 function withoutNarrowing(rules: EntityType['rules']): EntityType['rules'] {
   const { write = [], create = [], update = [], delete: deletion = [], read } = rules;
   const grantedBy = (rule: readonly Statement[]) => rule.flatMap(({ isDenial, paths }) => (isDenial ? [] : paths));
-  const [wide, own] = [grantedBy(write), grantedBy([...create, ...update, ...deletion])];
-  if (!own.some((path) => wide.includes(path) || wide.includes('everybody'))) return rules;
+  const wide = grantedBy(write);
+  const mayNarrow = (rule: readonly Statement[]): boolean =>
+    rule.some(
+      ({ isDenial, paths }) =>
+        !isDenial && (wide.includes('everybody') || paths.length === 0 || paths.some((path) => wide.includes(path))),
+    );
+  if (![create, update, deletion].some(mayNarrow)) return rules;
   return { read, create: [...write, ...create], update: [...write, ...update], delete: [...write, ...deletion] };
 }
 
