@@ -203,7 +203,8 @@ describePage('docs/tutorial.md', (page) => {
 
   test('ends with the same app with pnpm', async () => {
     const tools = join(dirname((await sharedPackage()).file), 'pnpm');
-    installPackage(tools, 'pnpm@12.31.0');
+    // `pnpm init` pins the latest release, so any other would download that one and run it in its place.
+    installPackage(tools, 'pnpm@latest');
     const reader = new Reader(page, await newMachine({ installed: false }), 'pnpm');
     await reader.createApp('pnpm init', join(tools, 'node_modules', '.bin') + delimiter + systemPath);
     reader.editThrough('const Feed');
