@@ -212,6 +212,8 @@ test('a list that may lack its `of` is refused, unless a directive shows that it
   expect(warningsOf('author: Person!', 'notes: [Note!]! @association')).toEqual([]);
   expect(warningsOf('author: Person!', `${back} saved: [Note!]!`)).toEqual([]);
   expect(warningsOf('fans: [Person!]!', 'saved: [Note!]!')).toEqual([]);
+  const mixed = `${notes('author: Person!', 'topics: [Topic!]!')} union Topic = Note | Person`;
+  expect(read(mixed).warnings).toEqual([]);
   expect(() => warningsOf('', 'blocked: [Person!]! @access(add: []) blockedBy: [Person!]!')).toThrow(
     'Person.blockedBy is a list of its own, which does not change with Person.blocked',
   );

@@ -116,7 +116,7 @@ function refuseForgottenPairs(ends: readonly End[], named: ReadonlyMap<End, End>
     );
     const others = listText([...new Set(back.map(pathOf))]);
     const advice = [...new Set(back.map(({ field }) => `@association(of: "${field.name.value}")`))].join(' or ');
-    if (back.length > 0)
+    if (back.length > 0 && list.targets.every((target) => back.some(({ entity }) => entity.name.value === target)))
       report(
         list,
         `${path} is a list of its own, which does not change with ${others}: for the other end, state ${advice}; to keep it so, state @association`,
