@@ -187,7 +187,7 @@ test('a computed property with a rule is null for others, and no condition tells
     schemaWith(
       toolWith(
         'rating: Float @computed(avg: "reviews.stars") @index @access(read: ["users"])',
-        `extend type User @subject ${open} extend type Tool ${open}`,
+        `extend type User @subject ${open} extend type Tool ${open} extend type Review ${open}`,
       ),
     ),
   );

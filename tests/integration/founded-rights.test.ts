@@ -183,6 +183,7 @@ test('a function founds a project in several calls, but gets into no other one',
     `type Person @entity(key: "name") @subject @access(read: ["everybody"], write: ["self"]) { name: String! }
     ${typesWith({})}
     extend type Project @access(create: ["everybody"]) @intended(field: "owner", who: "editors.person", may: ["write in another's name"])
+      @intended(field: "owner", who: "everybody", may: ["write in another's name"])
     extend type Mutation { join(person: ID!, project: ID, moveTo: ID): Boolean @access(call: ["everybody"]) }`,
     `export function join({ person, project, moveTo }, graph) {
       const { id } = graph.createEditor({ person, project: project ?? graph.createProject({}).id });
