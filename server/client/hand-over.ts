@@ -75,13 +75,7 @@ export function takeHandOver(urls: readonly string[], take: (given: HandOver) =>
 
 /** Moves a proven session from the URL into the tab's storage. Returns the URL to load next, or null to stay. */
 function arrive(urls: readonly string[]): string | null {
-  const { hash, href, origin, pathname } = location;
-  // For clients of 0.6.0: links led to `/` of the nodes.
-  if (
-    /^\/#(confirm-email|reset-password)=/.test(pathname + hash) &&
-    urls.some((each) => new URL(each).origin === origin)
-  )
-    return plainPagePath + hash;
+  const { href, origin } = location;
   const opened = openedUrl();
   // A service worker may show the app in place of the plain page. Its script then takes over.
   if (opened.startsWith(origin + plainPagePath) && !document.getElementById(plainPageId))

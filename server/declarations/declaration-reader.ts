@@ -273,9 +273,7 @@ export class DeclarationReader {
       withSearch(each, null, this.#errors);
       if (property !== null) properties.set(name, property);
     }
-    for (const each of object.fields ?? [])
-      // For clients of 0.1.0: it did not check other defaults, and its schemas must stay valid.
-      if (directiveOf(each, 'constraint') !== undefined) this.#checkDefault(each, { type, key: null, properties });
+    for (const each of object.fields ?? []) this.#checkDefault(each, { type, key: null, properties });
     return { type, properties };
   }
 

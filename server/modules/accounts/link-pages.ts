@@ -19,10 +19,7 @@ export interface LinkPages {
 
 const returnCharactersMax = 300;
 
-/**
- * The code is in the fragment, which browsers send to no server. The link of an own page does not name its purpose: at
- * `/`, the client would take it for a link of 0.6.0, and pass it on to the plain page.
- */
+/** The code is in the fragment, which browsers send to no server. */
 export function linkWithCode(purpose: string, code: string, { linkPage, siteUrl }: LinkPages): string {
   if (linkPage === undefined) return `${siteUrl}${plainPagePath}#${purpose}=${code}`;
   return `${linkPage.startsWith('/') ? siteUrl : ''}${linkPage}#account-link=${code}`;

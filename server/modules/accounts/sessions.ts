@@ -65,12 +65,11 @@ export class Sessions implements SessionCheck {
     // With `max`, the start would allocate all entries.
     this.#known = new LRUCache({ maxSize: options.verifiedTokensMax, sizeCalculation: () => 1 });
     const { providers, signsInByLink, subject } = options;
-    // For clients of 0.5.0: `provider`.
     this.greeting = {
       accounts: true,
       ...(signsInByLink && { signsInByLink }),
       ...(subject.isEmail && { isNamedByEmail: true }),
-      ...(providers.length > 0 && { providers, provider: providers[0] }),
+      ...(providers.length > 0 && { providers }),
     };
   }
 

@@ -100,7 +100,7 @@ function addNeeded(edges: readonly Edge[], context: EvaluationContext): void {
     if (exists(operation.from) && exists(operation.to) && !isSet(operation)) addAssociation(operation, context);
 }
 
-export function readRows(text: unknown): Rows {
+function readRows(text: unknown): Rows {
   try {
     const rows: unknown = JSON.parse(String(text));
     if (isRows(rows)) return rows;

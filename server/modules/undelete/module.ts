@@ -1,15 +1,13 @@
 import type { MutationUndeleteEntitiesArgs } from '#schema/generated/server.ts';
 import { forOperators, withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
-import { readRows, undeleteOperation } from './evaluate-undelete.ts';
+import { undeleteOperation } from './evaluate-undelete.ts';
 import { neededPaths } from './needed-paths.ts';
 
 const undeleteEntities = withTraits({ role: 'operate' }, (_, { rows }: MutationUndeleteEntitiesArgs, context, info) =>
   context.once(info, async () => {
     const input = { rows: rows.join('') };
-    // For clients of 0.3.0: they do not say what their rows need.
-    const name = readRows(input.rows).needed === undefined ? 'undelete' : 'undelete-with-needs';
-    const operations = [{ kind: 'module', name, input }] as const;
+    const operations = [{ kind: 'module', name: 'undelete-with-needs', input }] as const;
     return (await context.mutate(info, { operations, skipsFunctions: true }, null)).commit;
   }),
 );
@@ -18,6 +16,6 @@ const undeleteNeeds = withTraits(forOperators, (_, _arguments, context) => neede
 
 export const undelete: Module = {
   laterFiles: ['server/modules/undelete/undelete.graphql'],
-  operations: { undelete: undeleteOperation, 'undelete-with-needs': undeleteOperation },
+  operations: { 'undelete-with-needs': undeleteOperation },
   resolvers: { Query: { undeleteNeeds }, Mutation: { undeleteEntities } },
 };
