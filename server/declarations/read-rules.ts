@@ -212,13 +212,13 @@ class RuleReader {
       );
     if (property === undefined && association !== null) return this.#addAssociation(statement, association);
     const byName = property ? this.properties : this.#lists;
-    const all = field === null ? this.types : present(byName, declaration.type, new Map());
+    const all = field === null ? this.types : byName.getOrInsert(declaration.type, new Map());
     const key = property?.name ?? field ?? declaration.type;
-    this.#addClauses(present(all, key, new Stated()), statement, { type: declaration.type, other: null });
+    this.#addClauses(all.getOrInsert(key, new Stated()), statement, { type: declaration.type, other: null });
   }
 
   addRight({ directive, object, type, name }: RightStatement): void {
-    const stated = present(present(this.#named, type, new Map()), name, new Stated());
+    const stated = this.#named.getOrInsert(type, new Map()).getOrInsert(name, new Stated());
     const statement = { directive, object, field: null, namedRight: namedRightKey(type, name) };
     this.#addClauses(stated, statement, { type, other: null });
   }
@@ -235,7 +235,7 @@ class RuleReader {
         directive,
         `${field} already has an @access at its other end: state all its rules there`,
       );
-    const { stated } = present(this.#associations, type, {
+    const { stated } = this.#associations.getOrInsert(type, {
       field,
       stated: new Stated(),
       isSymmetric: inverse === type,
@@ -374,12 +374,6 @@ function contentOf({ name, arguments: stated = [] }: ConstDirectiveNode): string
   return [name.value, ...stated.flatMap((each) => (each.name.value === 'field' ? [] : print(each))).toSorted()].join(
     ' ',
   );
-}
-
-/** The value of the key. If there is none, `empty` becomes it. */
-function present<Value>(map: Map<string, Value>, key: string, empty: NoInfer<Value>): Value {
-  if (!map.has(key)) map.set(key, empty);
-  return map.get(key) ?? empty;
 }
 
 /** The schema as clients see it: properties and single associations with a rule for reading can be null for them, even if every entity has a value. */

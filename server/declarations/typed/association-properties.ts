@@ -13,9 +13,7 @@ const byDefinitions = new WeakMap<KnownDefinitions, ReadonlyMap<string, string>>
 
 /** By association type, the name of the object type. */
 export function associationProperties(known: KnownDefinitions): ReadonlyMap<string, string> {
-  let types = byDefinitions.get(known);
-  if (types === undefined) byDefinitions.set(known, (types = readProperties(known)));
-  return types;
+  return byDefinitions.getOrInsertComputed(known, readProperties);
 }
 
 function readProperties(known: KnownDefinitions): ReadonlyMap<string, string> {

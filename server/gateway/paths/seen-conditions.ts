@@ -124,13 +124,11 @@ export class StepConditions {
   }
 
   #of(step: ThroughStep) {
-    let known = this.#steps.get(step);
-    if (known === undefined) {
+    return this.#steps.getOrInsertComputed(step, () => {
       const { toType: type, where } = step;
       const seen = new SeenConditions(this.#context, { type, where: this.#searched(where), order: [] });
-      this.#steps.set(step, (known = { seen, decided: new Map() }));
-    }
-    return known;
+      return { seen, decided: new Map() };
+    });
   }
 
   /** Says for each association how it can be searched now. The client stays a parameter. */

@@ -147,9 +147,5 @@ export class GraphOverlay implements GraphView {
 
 /** The inner map of a name, created if there is none. Nested maps cost less than building a text from both names for every look-up. */
 function of<Name, Inner, Value>(maps: Map<Name, Map<Inner, Value>>, name: Name): Map<Inner, Value> {
-  const known = maps.get(name);
-  if (known !== undefined) return known;
-  const made = new Map<Inner, Value>();
-  maps.set(name, made);
-  return made;
+  return maps.getOrInsertComputed(name, () => new Map());
 }

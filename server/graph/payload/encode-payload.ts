@@ -134,12 +134,7 @@ function writeId(writer: PackedWriter, id: EntityId, context: WrittenEntry): voi
 }
 
 function writeType(writer: PackedWriter, type: string, { types }: WrittenEntry): void {
-  let position = types.get(type);
-  if (position === undefined) {
-    position = types.size;
-    types.set(type, position);
-  }
-  writer.number(position);
+  writer.number(types.getOrInsert(type, types.size));
 }
 
 function writeOutcome(writer: PackedWriter, outcome: Outcome, context: WrittenEntry): void {

@@ -91,11 +91,8 @@ function* lettersAfter(
 function alphabetOf(letter: string): readonly string[] {
   const code = letter.codePointAt(0) ?? 0;
   const start = code - (code % blockSize);
-  let alphabet = alphabets.get(start);
-  if (alphabet === undefined) {
+  return alphabets.getOrInsertComputed(start, () => {
     const all = Array.from({ length: blockSize }, (_, nth) => String.fromCodePoint(start + nth));
-    alphabet = all.filter((each) => /[\p{L}\p{M}]/u.test(each) && each === each.toLowerCase().normalize('NFKD'));
-    alphabets.set(start, alphabet);
-  }
-  return alphabet;
+    return all.filter((each) => /[\p{L}\p{M}]/u.test(each) && each === each.toLowerCase().normalize('NFKD'));
+  });
 }

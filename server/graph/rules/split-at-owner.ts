@@ -25,9 +25,7 @@ export const splitAtOwner = oncePer((rule: EdgeRule): SplitRule => {
   const ofListed = (outcomes: readonly boolean[]): Rule => {
     const key = outcomes.reduce((text, isAllowed) => text + Number(isAllowed), '');
     if (known.size === outcomesMax) known.clear();
-    let left = known.get(key);
-    if (left === undefined) known.set(key, (left = leftToListed(rule, outcomes, outcomes.slice(grants.length))));
-    return left;
+    return known.getOrInsertComputed(key, () => leftToListed(rule, outcomes, outcomes.slice(grants.length)));
   };
   const holds = [...grants, ...denials].map(({ from }) => isForAll(from));
   return { atOwner, ofListed, ofAnyOwner: holds.includes(false) ? null : leftToListed(rule, holds, []) };
