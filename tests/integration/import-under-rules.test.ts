@@ -13,7 +13,7 @@ const schema = `
   }
   type Post @entity(key: "key") @was(name: "Article")
     @deny(read: ["author.blocked"])
-    @deny(read: ["everybody"], where: { successors: { some: {} } }) @access(read: ["everybody"]) {
+    @deny(read: ["everybody"], where: { successors: { some: {} } }) @access(read: ["everybody"], write: ["everybody"]) {
     key: String! @constraint(maxLength: 5)
     author: Person @association(type: "writtenby", inverse: "wrote") @was(name: "madeby")
     replaces: Post @association(type: "replaces", inverse: "replacedby")
