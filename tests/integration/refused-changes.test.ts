@@ -285,12 +285,9 @@ test('only an operator writes values as they were stored', async () => {
   expect(await codeOf(change(graph, batch(true)))).toBe('done');
 });
 
-const withoutBlocks = { '"author.blocked", ': '', 'blocked: [Person!]!': '' };
-
 test.for<readonly [string, Edits]>([
   ['a list and a value without data are renamed', { muted: 'silenced', TOP: 'PEAK', GUEST: 'VISITOR' }],
   ['a field with of and an enum are renamed', { bans: 'vetoes', Level: 'Grade' }],
-  ['a list is removed with its rule', withoutBlocks],
   ['a type is removed', { 'type Task @entity @access(read: ["author"]) { author: Person! }': '' }],
   [
     'a required association is removed, and a new type has one',
@@ -318,9 +315,13 @@ test('check finds nothing in an unchanged app, whose entities hold counts', asyn
   expect((await (await storedApp()).deploy(first)).findings).toEqual([]);
 });
 
-test('a renaming in two steps is refused at the second', async () => {
+test('a renaming in two steps is refused at each', async () => {
   const app = await storedApp();
-  expect((await app.deploy(edited(withoutBlocks))).lost).toEqual([]);
+  const withoutBlocks = edited({ '"author.blocked", ': '', 'blocked: [Person!]!': '' });
+  const { lost, said } = await app.deploy(withoutBlocks);
+  expect(lost).toEqual(['read Note']);
+  const [opening] = /extend schema @open\(.*?\)/.exec(said) ?? [];
+  expect((await app.deploy(`${withoutBlocks} ${opening}`)).lost).toEqual([]);
   expect((await app.deploy(edited({ blocked: 'foes' }))).lost).toEqual(['Person.blocked']);
 });
 
