@@ -13,7 +13,8 @@ export function checkOptionNames(call: string, options: object, names: readonly 
 export function undefinedMember(value: unknown): string | null {
   let found: string | null = null;
   JSON.stringify(value, (name, member: unknown) => {
-    if (member === undefined) found ??= name;
+    // TypeScript lets nobody leave out a field such as `constructor`, which every object has.
+    if (member === undefined && !(name in Object.prototype)) found ??= name;
     return member;
   });
   return found;
