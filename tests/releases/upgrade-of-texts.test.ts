@@ -12,7 +12,6 @@ import { waitFor } from '#tests/support/wait.ts';
 
 const stepMsMax = 60_000;
 const schema = `
-  extend schema @strict
   extend type User @subject @access(read: ["everybody"])
   type Note @entity @access(read: ["everybody"], where: { shelf: { startsWith: "публ" } }) {
     text: String! @index @search

@@ -193,8 +193,8 @@ export const writePathMutants: readonly Mutant[] = [
       },
       {
         file: materializer,
-        find: 'await store.materialize({ cluster, epoch: term, after',
-        replace: 'await store.materialize({ cluster, epoch: this.#options.raftStatus.now.term, after',
+        find: 'await store.materialize({ cluster, epoch: term, after: ',
+        replace: 'await store.materialize({ cluster, epoch: this.#options.raftStatus.now.term, after: ',
       },
     ],
   },
