@@ -181,10 +181,11 @@ function withoutNarrowing(rules: EntityType['rules']): EntityType['rules'] {
   const { write = [], create = [], update = [], delete: deletion = [], read } = rules;
   const grantedBy = (rule: readonly Statement[]) => rule.flatMap(({ isDenial, paths }) => (isDenial ? [] : paths));
   const wide = grantedBy(write);
+  const coversAll = wide.includes('everybody') || wide.includes('signedIn');
   const mayNarrow = (rule: readonly Statement[]): boolean =>
     rule.some(
       ({ isDenial, paths }) =>
-        !isDenial && (wide.includes('everybody') || paths.length === 0 || paths.some((path) => wide.includes(path))),
+        !isDenial && (coversAll || paths.length === 0 || paths.some((path) => wide.includes(path))),
     );
   if (![create, update, deletion].some(mayNarrow)) return rules;
   return { read, create: [...write, ...create], update: [...write, ...update], delete: [...write, ...deletion] };
