@@ -81,10 +81,12 @@ export class TestCluster {
 
   async waitUntilReady(boundMs = readyBoundMs): Promise<void> {
     for (const node of this.nodes) {
-      const isReady = async (): Promise<boolean> => (await node.health(1_000))?.ready === true;
-      await waitFor(`${node.options.id} to be ready`, isReady, boundMs).catch((error: unknown) => {
-        throw new Error(`${String(error)}; its log ends with: ${node.lastLines(3)}`, { cause: error });
-      });
+      const fail = (cause: unknown): never => {
+        throw new Error(`${String(cause)}; its log ends with: ${node.lastLines(3)}`, { cause });
+      };
+      const isSettled = async (): Promise<boolean> => !node.running || (await node.health(1_000))?.ready === true;
+      await waitFor(`${node.options.id} to be ready`, isSettled, boundMs).catch(fail);
+      if (!node.running) fail(`${node.options.id} has ended before it was ready`);
     }
   }
 
