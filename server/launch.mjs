@@ -100,7 +100,7 @@ function install() {
 
 /** Also for tests and benchmarks: they start nodes. */
 function compile() {
-  const words = ['--disable-warning=ExperimentalWarning', join(root, 'server', 'build', 'build.ts'), 'program'];
+  const words = [join(root, 'server', 'build', 'build.ts'), 'program'];
   // Without the cache, Node would load the code that strips types each time.
   const cached = { NODE_COMPILE_CACHE: join(root, '.cache', 'compiled'), ...env };
   const { status } = spawnSync('node', words, { env: cached, stdio: ['ignore', 2, 2] });

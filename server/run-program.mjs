@@ -2,18 +2,17 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { whenParentIsGone, whenScriptEnds } from './node/process/script-end.mjs';
 
-const nodeVersionMin = [22, 18];
+const nodeVersionMin = 26;
 
 /** The node that PATH gives in this environment, which need not be the one that runs this file. */
 export function refuseOldNode(env) {
   const found = spawnSync('node', ['--version'], { env, encoding: 'utf8' });
   const version = (found.stdout ?? '').trim();
-  const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number);
-  if (major > nodeVersionMin[0] || (major === nodeVersionMin[0] && minor >= nodeVersionMin[1])) return;
+  if (Number.parseInt(version.slice(1)) >= nodeVersionMin) return;
   // If Node cannot start, such as without libatomic, this prints the reason.
   process.stderr.write(found.stderr ?? '');
   process.stderr.write(
-    `Instaface runs on Node ${nodeVersionMin.join('.')} or newer; found ${version || 'none'}. On Linux (x64, arm64) npm installs ` +
+    `Instaface runs on Node ${nodeVersionMin} or newer; found ${version || 'none'}. On Linux (x64, arm64) npm installs ` +
       'Node 26 for it by itself, unless optional packages are left out; elsewhere install Node 26 from nodejs.org.\n',
   );
   process.exit(1);
@@ -21,7 +20,7 @@ export function refuseOldNode(env) {
 
 /** Runs the program, with this process as its end of all signals: both end in the same way. */
 export function runProgram(program, programArguments, { env }) {
-  const child = spawn('node', ['--disable-warning=ExperimentalWarning', program, ...programArguments], {
+  const child = spawn('node', [program, ...programArguments], {
     env: programArguments[0] === 'node' ? environmentOfNode(env) : env,
     // The program notices over the channel that this process is gone.
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],

@@ -21,16 +21,11 @@ export async function buildIfStale(part: Part): Promise<void> {
   const hash = hashOf(part);
   const isFresh = (): boolean => existsSync(hashFile) && readFileSync(hashFile, 'utf8') === hash;
   if (isFresh()) return;
-  // Not with `using`: this file runs as it is written, also on Node 22.
-  const locked = lock(join(programFolder, '.cache', `build-${part.name}.lock`));
-  try {
-    if (isFresh()) return;
-    process.stderr.write(`Building the ${part.name}, since its sources changed.\n`);
-    await part.build(part.output);
-    writeFileSync(hashFile, hash);
-  } finally {
-    locked.close();
-  }
+  using _ = lock(join(programFolder, '.cache', `build-${part.name}.lock`));
+  if (isFresh()) return;
+  process.stderr.write(`Building the ${part.name}, since its sources changed.\n`);
+  await part.build(part.output);
+  writeFileSync(hashFile, hash);
 }
 
 /** SQLite locks the file through the system, which frees it when the process ends, however it ends. */

@@ -44,7 +44,7 @@ export async function buildProgram(outDir: string): Promise<void> {
     },
     build: {
       ssr: true,
-      target: 'node22',
+      target: 'node26',
       outDir,
       // Running processes may load files during the build.
       emptyOutDir: false,

@@ -159,7 +159,7 @@ export interface Graph extends Operations {
  * Several graphs can run side by side, each in a different folder.
  *
  * Rejects with an error that has a `code`, such as `BAD_CONFIG` (an option), `SCHEMA_CONTRADICTION` (every error in the schema, with its
- * line), `FOLDER_IN_USE`, `EADDRINUSE` (the port) and `NODE_TOO_OLD` (before 22.18).
+ * line), `FOLDER_IN_USE`, `EADDRINUSE` (the port) and `NODE_TOO_OLD` (before 26).
  *
  * @example
  * const graph = await start({ schema: 'type Tool @entity { name: String! }', memory: true });
@@ -168,35 +168,18 @@ export interface Graph extends Operations {
  */
 export async function start(options: StartOptions = {}): Promise<Graph> {
   refuseOldNode();
-  withoutWarning(() => process.getBuiltinModule('node:sqlite'));
   // Programs that only use the client do not load the server.
   const { startGraph } = await import('./start-graph.ts');
   return startGraph(options);
 }
 
-const nodeVersionMin = { major: 22, minor: 18 };
+const nodeVersionMin = 26;
 
 /** npm installs a Node 26 with the package, which its scripts use. A program that was started otherwise may run on an older one. */
 function refuseOldNode(): void {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const { major: majorMin, minor: minorMin } = nodeVersionMin;
-  if (major > majorMin || (major === majorMin && minor >= minorMin)) return;
+  if (Number.parseInt(process.versions.node) >= nodeVersionMin) return;
   const message =
-    `start() needs Node ${majorMin}.${minorMin} or newer, and this is ${process.version}. npm has installed Node 26 with this package on ` +
+    `start() needs Node ${nodeVersionMin} or newer, and this is ${process.version}. npm has installed Node 26 with this package on ` +
     'Linux (x64, arm64): start the program as an npm script, or with npx node';
   throw Object.assign(new Error(message), { code: 'NODE_TOO_OLD' });
-}
-
-/**
- * Node warns once that SQLite is experimental. The console belongs to the program, so the warning is suppressed. No other warning is lost,
- * because `load` is synchronous.
- */
-function withoutWarning(load: () => unknown): void {
-  const emitWarning: unknown = Reflect.get(process, 'emitWarning');
-  Object.assign(process, { emitWarning: () => undefined });
-  try {
-    load();
-  } finally {
-    Object.assign(process, { emitWarning });
-  }
 }

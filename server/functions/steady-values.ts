@@ -46,7 +46,7 @@ export function replaceClockAndRandom(): void {
     apply: () => new Date().toString(),
   });
   Object.assign(Date.prototype, { constructor: Date });
-  if ('Temporal' in globalThis) replaceTemporalClock();
+  replaceTemporalClock();
   repeatDraws(Math, 'random');
   repeatDraws(globalThis.crypto, 'randomUUID');
   for (const name of ['randomUUID', 'randomInt', 'randomBytes'] as const) repeatDraws(crypto, name);

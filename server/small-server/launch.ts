@@ -41,6 +41,6 @@ function usableSettings(): Settings {
 
 function become(words: readonly string[], env: NodeJS.ProcessEnv): never {
   const { execPath } = process;
-  process.execve?.(execPath, [execPath, '--disable-warning=ExperimentalWarning', ownProgram, ...words], env);
-  throw new UsageError(`This needs Node 22.15 or newer on Linux, and has ${process.version}.`);
+  process.execve?.(execPath, [execPath, ownProgram, ...words], env);
+  throw new UsageError('This needs Linux.');
 }

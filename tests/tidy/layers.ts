@@ -122,7 +122,6 @@ export const layers: Readonly<Record<string, Layer>> = {
       'lru-cache',
       '@simplewebauthn/',
       '@zxcvbn-ts/',
-      'hash-wasm',
       'sharp',
       '@aws-sdk/client-s3',
       'openid-client',

@@ -134,14 +134,7 @@ export class NodeProcess {
     mkdirSync(this.folder, { recursive: true });
     const log = openSync(join(this.folder, 'node.log'), 'a');
     const args = Object.entries(nodeFlags(this.options)).flatMap(([name, value]) => [`--${kebab(name)}`, value]);
-    const [command = '', ...commandLine] = [
-      ...(under ?? []),
-      process.execPath,
-      '--disable-warning=ExperimentalWarning',
-      program ?? ownProgram,
-      'node',
-      ...args,
-    ];
+    const [command = '', ...commandLine] = [...(under ?? []), process.execPath, program ?? ownProgram, 'node', ...args];
     // Secrets are passed in the environment: every user of the machine can see arguments.
     const child = spawn(command, commandLine, {
       windowsHide: true,

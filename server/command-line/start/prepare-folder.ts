@@ -19,7 +19,7 @@ const build = join(programFolder, 'server', 'build', 'build.ts');
 export function updateClient(): void {
   if (!existsSync(build)) return;
   // In a separate process, because the bundler would stay in the memory of this one.
-  const { status } = spawnSync(process.execPath, ['--disable-warning=ExperimentalWarning', build, 'client'], {
+  const { status } = spawnSync(process.execPath, [build, 'client'], {
     stdio: ['ignore', 2, 2],
   });
   if (status !== 0) throw new UsageError('The console could not be built. Nothing was started.');

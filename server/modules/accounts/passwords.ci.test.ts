@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { argon2id, argon2idInThread } from './argon2.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
 
 const client = { address: 'one' };
@@ -15,13 +14,6 @@ test.each([
   expect(await verifyPassword(client, password.normalize('NFD'), stored)).toBe(true);
   for (const other of [`${password}x`, password.slice(0, -2), ''])
     expect(await verifyPassword(client, other, stored)).toBe(false);
-});
-
-test('the thread for an older Node computes the same hash', async () => {
-  const cost = { memory: 19_456, passes: 2, parallelism: 1, tagLength: 32 };
-  const input = { ...cost, message: Buffer.from(long), nonce: Buffer.from('sixteen bytes ..') };
-  expect(await argon2idInThread(input)).toEqual(await argon2id(input));
-  await expect(argon2idInThread({ ...input, memory: 0 })).rejects.toThrow(/memory/i);
 });
 
 test('the longest password is checked to its end, in each spelling', async () => {

@@ -1,7 +1,7 @@
-import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { argon2, randomBytes, timingSafeEqual, type Argon2Parameters } from 'node:crypto';
+import { promisify } from 'node:util';
 import { FairPool } from '#server/scheduling/fair-pool.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { argon2id, type Argon2Input } from './argon2.ts';
 
 /** What OWASP recommends at least for argon2id. It takes about 30 ms and 19 MiB. */
 const cost = { memory: 19_456, passes: 2, parallelism: 1 } as const;
@@ -77,9 +77,9 @@ function unpaddedBase64(bytes: Buffer): string {
 function hashed(
   { address }: Client,
   password: string,
-  options: Omit<Argon2Input, 'message' | 'tagLength'>,
+  options: Omit<Argon2Parameters, 'message' | 'tagLength'>,
 ): Promise<Buffer> {
   // Composed, so that it is the same on every keyboard.
   const message = Buffer.from(password.normalize('NFC'));
-  return hashes.run(address, () => argon2id({ ...options, message, tagLength }));
+  return hashes.run(address, () => promisify(argon2)('argon2id', { ...options, message, tagLength }));
 }

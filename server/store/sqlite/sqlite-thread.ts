@@ -16,8 +16,6 @@ const rowsPerTimeout = 10_000;
 const timerMsMax = 2 ** 31 - 1;
 /** The rows of a transaction pass through the thread and are garbage afterwards. A small young generation makes V8 collect them soon. */
 const threadLimits = { maxYoungGenerationSizeMb: 8 };
-/** Node 22 warns in each thread that SQLite is experimental. Arguments for a whole process are refused here, and left out. */
-const threadArguments = ['--disable-warning=ExperimentalWarning'];
 /** A source file, or a compiled one if this file is compiled. */
 const workerFile = new URL(`sqlite-worker${extname(import.meta.url)}`, import.meta.url);
 
@@ -73,7 +71,8 @@ export class SqliteThread {
   }
 
   #start(): Started {
-    const worker = new Worker(workerFile, { resourceLimits: threadLimits, execArgv: threadArguments });
+    // A thread refuses the arguments that are for a whole process.
+    const worker = new Worker(workerFile, { resourceLimits: threadLimits, execArgv: [] });
     const calls = createBirpc<SqliteCalls>(
       {},
       {
