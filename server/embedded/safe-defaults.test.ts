@@ -48,6 +48,7 @@ test.for([
   ['declare it as PrivateFile', post('@access(read: ["author"])', 'scan: File HERE')],
   ['declare it as PrivatePicture', post('@access(read: ["signedIn"])', 'photos: [Picture!] HERE')],
   ['declare it as PrivateFile', post(forAll, 'scan: File @access(read: ["author"]) HERE')],
+  ['the URL of Status.pictures', 'extend schema @accounts extend type Status @access(read: ["author"]) HERE'],
 ])('%s: check and start() refuse it until it is accepted', async ([finding = '', text = '']) => {
   const refused = await check(text.replace('HERE', ''));
   expect(refused).toEqual({ usable: false, text: expect.stringContaining(finding) });
@@ -64,13 +65,14 @@ test.for([
   post(withoutGroup, 'group: Group @association(onDelete: DETACH)'),
   post('@access(read: ["group.owner"])', 'group: Group scan: PrivateFile'),
   post(`${forAll} @deny(read: ["group.owner"])`, 'group: Group scan: File'),
+  'extend schema @accounts extend type Status @access(read: ["author"]) { pictures: [PrivatePicture!] }',
 ])('a schema that leaks nothing has no finding: %#', async (text) => {
   expect(await check(text)).toEqual({ usable: true, text: expect.stringContaining('No findings.') });
 });
 
 test('beside the built-in people, a type without a rule belongs to operators, and a rule for reading narrows a built-in type', async () => {
   const schema = `extend schema @accounts
-    extend type Status @access(read: ["author"])
+    extend type Status @access(read: ["author"]) { pictures: [PrivatePicture!] }
     type Invoice @entity { cents: Int! }`;
   await using graph = await startPatiently({ schema, memory: true });
   await graph.mutate(`mutation { batch(input: { operations: [

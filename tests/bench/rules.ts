@@ -24,7 +24,7 @@ interface Rules {
   readonly target: Target;
 }
 
-const statuses = 'extend type Status @access(read: ["author", "author.friends"], write: ["author"])';
+const statuses = `extend type Status @access(read: ["author", "author.friends"], write: ["author"]) { pictures: [PrivatePicture!] }`;
 const kinds: readonly Rules[] = [
   {
     name: 'statuses for friends',
@@ -34,7 +34,7 @@ const kinds: readonly Rules[] = [
   {
     // To count likes, the node must check for each one whether its user is visible.
     name: 'users and statuses for friends',
-    types: `extend type User @subject @access(read: ["self", "friends"], write: ["self"])\n${statuses}`,
+    types: `extend type User @subject @access(read: ["self", "friends"], write: ["self"]) { picture: PrivatePicture }\n${statuses}`,
     target: atMost({ goal: 1.3, bound: 1.8 }),
   },
 ];

@@ -1,7 +1,7 @@
 /** Finds data that the rules hide, and that a default gives away. */
 import { declaredAssociation, typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { pathOf, conditionsIn, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { clausesOf, pathOf, conditionsIn, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { leadsToClient } from '#server/graph/rules/client-conditions.ts';
 import { anyOf, negatedConditions, not, withoutIds } from '#server/graph/rules/logic.ts';
 import { associationName, entityTypeName, propertyName } from '#server/graph/schema-names.ts';
@@ -26,7 +26,8 @@ export function* publicFiles({ empty: { declarations } }: Search): Generator<Fin
         hint: `declare it as ${privateKind}`,
         recipe: 'privateFiles',
         edits: () => [],
-        location: undefined,
+        // For a built-in property, the app's rule that hides it.
+        location: readers.flatMap((rule = noRule) => clausesOf(rule)).find(({ isBuiltIn }) => !isBuiltIn)?.location,
       };
     }
 }
@@ -40,7 +41,7 @@ function holdsForVisitors({ grants, denials }: Rule = noRule): boolean {
 export function* publishingDeletions({ empty }: Search, rights: readonly Right[]): Generator<Finding> {
   const { declarations } = empty;
   for (const { name, rule } of rights.filter(({ right }) => right === 'read'))
-    for (const clause of [...(rule.grants ?? []), ...rule.denials]) {
+    for (const clause of clausesOf(rule)) {
       const isDenial = rule.denials.includes(clause);
       const against = negatedConditions([...clause.where, ...(clause.ofTarget ?? [])], isDenial);
       // A block or a ban ends with the entity at which it stands.
