@@ -41,7 +41,7 @@ const first = `extend schema @strict @accounts @noSocial
     state: State
     items: [Item!]! @association(properties: "Line")
   }
-  type Memo @entity @access(read: ["everybody"]) { text: String }
+  type Memo @entity @access(read: ["everybody"]) { text: String, day: Int }
   extend type Mutation { greet: String! @access(call: []) }`;
 const functions = 'export const greet = () => "hello"; export function Memo() {}';
 const env = { INSTAFACE_CLUSTER_SECRET: '5f0c9a7e31d84b62a1c7e9f04d3b8a56' };
@@ -120,6 +120,12 @@ test.for<readonly [string, Edits, refusal: string, said: string]>([
   ['a property is renamed', { stock: 'supply' }, 'WAS_MISSING Item.stock', 'give it @was(name: "stock")'],
   ['@was is misspelt', { 'stock: Int!': 'supply: Int! @was(name: "stok")' }, 'WAS_MISSING Item.stock', '"stock"'],
   ['a type is renamed', { Memo: 'Notice' }, 'WAS_MISSING Memo', 'if Notice should keep the data'],
+  [
+    'a type is renamed with its fields',
+    { Memo: 'Notice', 'text: String, day: Int': 'body: String, on: Int' },
+    'WAS_MISSING Memo',
+    'if Notice should keep the data',
+  ],
   ['a list is renamed', { items: 'goods' }, 'WAS_MISSING Order.items', 'give it @was(name: "items")'],
   ['a property of associations is renamed', { amount: 'pieces' }, 'WAS_MISSING Line.amount', '@was(name: "amount")'],
   ['a value is renamed', { PAID: 'SETTLED' }, 'ENTITIES_UNREADABLE Order.state', 'give it @was(name: "PAID")'],
@@ -201,7 +207,7 @@ test.for<readonly [string, Edits]>([
   [
     'a type is dropped',
     {
-      'type Memo @entity @access(read: ["everybody"]) { text: String }': '',
+      'type Memo @entity @access(read: ["everybody"]) { text: String, day: Int }': '',
       functions: 'export const greet = () => "";',
     },
   ],

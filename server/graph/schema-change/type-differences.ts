@@ -5,6 +5,7 @@ import type { Declarations, EntityDeclaration } from '../declarations.ts';
 import { foldedEmail } from '../email.ts';
 import { credentialsProperty, type Entity } from '../entity.ts';
 import type { EntityType } from '../identifiers.ts';
+import { jsonEqual } from '../json.ts';
 import { propertyName, typeNamed, valueIn } from '../schema-names.ts';
 import type { Change, Difference } from './differences.ts';
 import { ofAnyEntity, ofProperties, type Probe } from './probes.ts';
@@ -95,7 +96,7 @@ export function takenName(name: string, was: string): Pick<Difference, 'kind' | 
   };
 }
 
-/** The new types that have half of the properties of a removed one, or to which a field leads in its place. */
+/** The new types that have half of the properties of a removed one, or its shape under other names, or to which a field leads in its place. */
 function successorsOf({ own, former }: Change, type: EntityType): readonly EntityType[] {
   const was = former.entities.get(type);
   if (was === undefined) return [];
@@ -111,12 +112,17 @@ function successorsOf({ own, former }: Change, type: EntityType): readonly Entit
         field !== undefined && toType === target ? `${fromType}.${field}` : [],
       ),
     );
-  const fields = fieldsOf(former, was);
+  const shapeOf = (schema: Declarations, { type: at, properties }: EntityDeclaration): readonly string[] => [
+    ...properties.values().map(({ kind, list }) => (list ? `[${kind}]` : kind)),
+    ...associationsFrom(schema, at).flatMap(({ field, toType }) => (field === undefined ? [] : toType)),
+  ];
+  const [fields, shape] = [fieldsOf(former, was), shapeOf(former, was).toSorted()];
   return [...own.entities.values()]
     .filter((each) => !former.entities.has(each.type))
     .filter(
       (each) =>
         2 * fields.intersection(fieldsOf(own, each)).size >= Math.max(1, fields.size) ||
+        (shape.length > 1 && jsonEqual(shape, shapeOf(own, each).toSorted())) ||
         !leadingTo(former, type).isDisjointFrom(leadingTo(own, each.type)),
     )
     .map((each) => each.renamed ?? each.type);
