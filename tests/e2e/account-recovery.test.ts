@@ -104,9 +104,8 @@ describeWithService('a person without their password', findChromium(), (chromium
     await leader.kill();
     // The form gives up after ten seconds.
     await cluster.leader(startBoundMs);
-    // As 0.6.0 has mailed it.
     await page.goto('about:blank');
-    await page.goto(link.replace('/account-link', ''), { waitUntil: 'commit' });
+    await page.goto(link);
     await send('Set the password', { 'New password': next });
     await send('Continue');
     await openAccount('Ada');

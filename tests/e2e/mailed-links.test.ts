@@ -137,8 +137,7 @@ describeWithService('mailed links', findChromium(), (chromium: ChromiumService) 
     await phone.getByText('Hello Bob').waitFor();
 
     await laptop.evaluate(`graph.mutate('${forgot}')`);
-    // As 0.6.0 has mailed it.
-    await laptop.goto((await mailed()).replace('/account-link', ''), { waitUntil: 'commit' });
+    await laptop.goto(await mailed());
     await send(laptop, 'Set the password', { 'New password': 'another long phrase' });
     await send(laptop, 'Continue');
     await laptop.getByText('Hello Bob').waitFor();
