@@ -41,6 +41,11 @@ const first = `extend schema @strict @accounts @noSocial
     state: State
     items: [Item!]! @association(properties: "Line")
   }
+  type Loan @entity @access(read: ["holder"]) @access(create: ["holder"], where: { rate: { gte: 5 } })
+    @access(update: ["holder"], after: { rate: { gte: 5 } }) {
+    holder: Person! @association(onDelete: CASCADE) @access(remove: [])
+    rate: Int! @index
+  }
   type Memo @entity @access(read: ["everybody"]) { text: String, day: Int }
   extend type Mutation { greet: String! @access(call: []) }`;
 const functions = 'export const greet = () => "hello"; export function Memo() {}';
@@ -54,6 +59,7 @@ const operations = [
   { createOrder: { buyer: '#0', state: 'PAID' } },
   { createMemo: { text: 'Milk' } },
   { createItem: { title: 'Ink', currency: 'EUR', likeIt: ['#1', '#2'] } },
+  { createLoan: { holder: '#0', rate: 5 } },
 ];
 
 /** Replacements in the schema and in the functions. The key `functions` replaces their file, and null removes it. */
@@ -176,6 +182,8 @@ test.for<readonly [string, Edits, refusal: string, said: string]>([
     'ENTITIES_UNREADABLE Item.manual',
     'could still download',
   ],
+  ['a limit of new entities is gone', { ', where: { rate: { gte: 5 } }': '' }, 'RIGHTS_GAINED create Loan', 'wider'],
+  ['a limit of updates is gone', { ', after: { rate: { gte: 5 } }': '' }, 'RIGHTS_GAINED update Loan', 'wider'],
   ['accounts are dropped', { '@accounts': '' }, 'ACCOUNTS_DROPPED @accounts', 'every client is an operator'],
   [
     'the functions vanish',
@@ -216,6 +224,7 @@ test.for<readonly [string, Edits]>([
     { 'stock: Int!': 'supply: Int! @was(name: "stock")', 'PAID LOST': 'DONE @was(name: "PAID") LOST' },
   ],
   ['rules are tightened', { '["everybody"]': '["signedIn"]', 'zip: String': 'zip: String @access(read: ["self"])' }],
+  ['limits of new values are tightened', { 'gte: 5': 'gte: 6' }],
   ['values are reordered, added and dropped', { 'OPEN PAID LOST': 'PAID NEW OPEN' }],
   ['values are converted without a loss', { 'age: String': 'age: Int', 'stock: Int': 'stock: Float' }],
   ['a default changes where all have a value', { 'value: 0': 'value: 1' }],

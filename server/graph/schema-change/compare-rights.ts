@@ -232,11 +232,14 @@ function opening(right: string, change: string): string {
 }
 
 function findingOf(own: Declarations, suspect: Suspect, answer: Answer, isAccepted: boolean): Finding | null {
-  const { at, change, isOnlyRenamed, isUndecided } = suspect;
+  const { at, change, isLoosened, isOnlyRenamed, isUndecided } = suspect;
   const { gains, unstated } = answer;
   const subject = `${at.right} ${at.place}`;
-  if (unstated !== null && !isAccepted && own.opened?.has(`${subject} ${change}`) !== true) {
-    const [message, remedy] = [describeGains(own, suspect, answer, unstated), `to prevent that, ${suspect.remedy}`];
+  // Stored data cannot show what people will write once a limit is gone.
+  const isOpened = unstated !== null || (isLoosened === true && isUndecided === 'always' && answer.stored > 0);
+  if (isOpened && !isAccepted && own.opened?.has(`${subject} ${change}`) !== true) {
+    const message = unstated === null ? describeWidening(suspect) : describeGains(own, suspect, answer, unstated);
+    const remedy = `to prevent that, ${suspect.remedy}`;
     return { ...gained, subject, message, remedy, acceptance: opening(subject, change) };
   }
   const notice = { ...widened, subject, remedy: 'see whether that is intended' };

@@ -31,6 +31,8 @@ export interface Suspect {
   readonly remedy: string;
   /** When the conditions are wider in a way that the stored data does not show: always, or only if there is none. */
   readonly isUndecided?: 'always' | 'without data';
+  /** A condition or a denial is gone. */
+  readonly isLoosened?: boolean;
   /** Its conditions and their meaning are as before, apart from a new `@was`. */
   readonly isOnlyRenamed?: boolean;
   /** Data that had left the schema is declared again, under its former rule. */
@@ -94,6 +96,7 @@ function changed(change: SchemaChange, right: Right, former: Right): Found {
     isOnlyRenamed: isProven && hasSameMeaning,
     ...((!isNoWider || (!isProven && right.owners === undefined)) && {
       isUndecided: isAboutNew ? 'always' : 'without data',
+      isLoosened: !isNoWider && losesLimit(right.rule, former.rule),
     }),
   };
 }

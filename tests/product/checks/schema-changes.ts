@@ -167,6 +167,9 @@ export class Judge {
   }
 
   #hasGround(refusal: SchemaFinding, { version, gains, losses }: Comparison): boolean {
+    // The model writes only what is like the stored data.
+    const isAboutNew = /^the right to (create|add|update) .* may be wider/.test(refusal.message);
+    if (isAboutNew) return statementsOf(version.app) !== statementsOf(this.running.app);
     if (refusal.code === 'RIGHTS_GAINED')
       return gains.some((gain) => says(version.app, refusal, gain)) || dependsOnAfter(version.app, refusal);
     if (refusal.code !== 'MEANING_LOST') return this.#hasGroundInData(refusal, version);
