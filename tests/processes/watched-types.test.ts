@@ -98,7 +98,7 @@ test('a running cluster keeps its accounts when the schema drops them', { timeou
 
 test('a change that would open stored data leaves the former schema', { timeout: 4 * boundMs }, async () => {
   const schema = (flag: string, was = '') => `${tool(`${flag}: Boolean @index ${was}`)}
-    extend type Tool @subject @deny(read: ["everybody"], where: { ${flag}: { eq: true } })`;
+    extend type Tool @subject @access(read: ["everybody"]) @deny(read: ["everybody"], where: { ${flag}: { eq: true } })`;
   const { app, said, urls } = await up({ 'instaface.graphql': schema('isHidden') });
   const [file, graph] = [join(app, 'instaface.graphql'), connect(urls)];
   await graph.mutate('mutation { createTool(input: { name: "saw", isHidden: true }) { commit { index } } }');
@@ -113,7 +113,7 @@ test('a change that would open stored data leaves the former schema', { timeout:
 test('the files of a folder may come and go, and the written schema follows', { timeout: 4 * boundMs }, async () => {
   const written = '# Written by `instaface schema`';
   const { app, said, urls } = await up({ 'schema/tool.graphql': tool('@subject') }, '--nodes', '1', '--accounts');
-  await said('Warning: schema/tool.graphql:1: no rule says who may read, create, update and delete Tool');
+  await said('Warning: schema/tool.graphql:1: no rule says who may read Tool');
   writeFileSync(join(app, 'schema', 'loan.graphql'), 'type Loan @entity { until: DateTime }');
   expect(await said(done)).toMatch(/schema\/loan\.graphql changed[^]*loan\.graphql:1: no rule says/);
   expect((await ask(urls[0] ?? '', '{ loans(first: 1) { totalCount } }')).errors).toBeUndefined();
@@ -168,7 +168,7 @@ test(
   async () => {
     const schema = (readers: string) => `${tool('@subject')} extend type Tool @access(read: ["${readers}"])
     extend type Mutation { redeem: Boolean @access(call: ["everybody"]) queue: Boolean @access(call: ["everybody"]) large: String @async @access(call: ["everybody"]) }`;
-    const functions = `export const routes = { hook: { method: 'GET', path: '/api/hook' } };
+    const functions = `export const routes = { hook: { method: 'GET', path: '/api/hook', visitors: true } };
     export const redeem = () => null.coupon;
     export const queue = (_, graph) => void graph.later(mail, {});
     export const mail = async () => null.address;
@@ -177,7 +177,6 @@ test(
     const files = { 'instaface.graphql': schema('self'), 'instaface.functions.ts': functions };
     const { app, said, urls } = await up(files, '--nodes', '1');
     const [url = ''] = urls;
-    await said('no rule says');
     await fetch(`${url}/api/hook`);
     expect(await said('"meters"')).toContain('Function hook');
     for (const [field, cause] of Object.entries({ redeem: 'coupon', large: '1048576 bytes', queue: 'address' })) {
