@@ -2,9 +2,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { SessionKeeper } from './session.ts';
 import { failure, type GraphResult } from './operations.ts';
 
-const answer = (token: string, name = 'ada'): GraphResult => ({
+const answer = (token: string, name = 'ada', person: object | null = null): GraphResult => ({
   data: {
-    it: { token, renewal: 'r', name, person: null, expiresAt: new Date(Date.now() + 600_000).toISOString() },
+    it: { token, renewal: 'r', name, person, expiresAt: new Date(Date.now() + 600_000).toISOString() },
   },
 });
 
@@ -20,6 +20,14 @@ test('a token is renewed once shortly before its end, and an outage does not end
   renew.mockResolvedValue(answer('next'));
   expect(await Promise.all([keeper.token(false), keeper.token(false)])).toEqual(['next', 'next']);
   expect(renew).toHaveBeenCalledTimes(3);
+});
+
+test('a renewal that first shows the person, as after a confirmation, is no change of the person', async () => {
+  const keeper = new SessionKeeper(undefined, async () => answer('next', 'ada', { id: 'one' }));
+  await keeper.begin(async () => answer('first'));
+  expect([await keeper.token(true), keeper.changes]).toEqual(['next', 1]);
+  await keeper.begin(async () => answer('other', 'ada', { id: 'two' }));
+  expect(keeper.changes).toBe(2);
 });
 
 test('a proxy that refuses a renewal does not end the session', async () => {

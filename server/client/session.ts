@@ -9,7 +9,7 @@ export interface Session {
   readonly expiresAt: string;
   readonly renewal: string;
   readonly name: string;
-  /** Null if the rules hide the person from themselves. */
+  /** Null if the rules hid the person from themselves when the token was issued, as before they had confirmed their address. */
   readonly person: { readonly id: string } | null;
 }
 
@@ -116,7 +116,8 @@ export class SessionKeeper {
     const hasLocks = this.#storage && typeof navigator === 'object' && 'locks' in navigator;
     const done = this.#queue.then(() => {
       // On a server, the clients of all people share the locks.
-      const person = personOf(this.#load());
+      const session = this.#load();
+      const person = session?.person?.id ?? session?.name;
       return hasLocks && person !== undefined ? withLock(`${storageKey} ${person}`, act) : act();
     });
     this.#queue = done.catch(() => undefined);
@@ -162,7 +163,7 @@ export class SessionKeeper {
   }
 
   #set(session: Session | null): void {
-    if (this.reading === null && personOf(this.current) !== personOf(session)) this.changes++;
+    if (this.reading === null && !isSamePerson(this.current, session)) this.changes++;
     this.hasHadSession ||= session !== null;
     this.current = session;
     this.reading = null;
@@ -187,8 +188,8 @@ async function withLock<Result>(name: string, act: () => Promise<Result>): Promi
   return acting ?? act();
 }
 
-function personOf(session: Session | null): string | undefined {
-  return session?.person?.id ?? session?.name;
+function isSamePerson(one: Session | null, other: Session | null): boolean {
+  return one?.person && other?.person ? one.person.id === other.person.id : one?.name === other?.name;
 }
 
 function sessionIn(result: GraphResult): Session {
