@@ -84,7 +84,8 @@ test('an address has one account, whichever node is asked and whichever leads', 
     new Set(['done', 'CONFLICT']),
   );
   const winner = answers[0].errors === undefined ? ada : bob;
-  expect((await clientAt(0).signIn('CHAIR@example.org', password)).person?.id).toBe(winner.session?.person?.id);
+  const { person } = await clientAt(0).signIn('CHAIR@example.org', password);
+  expect(await winner.query('{ me { id } }')).toEqual({ me: { id: person?.id } });
 
   const token = await operatorToken(cluster.node('n1').options.secret);
   const names = Array.from({ length: imported }, (_, nth) => `p${nth}@example.org`);
