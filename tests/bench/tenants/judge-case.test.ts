@@ -95,7 +95,7 @@ test.each(upTo(8))('the product answers the cases of app %i', { timeout: 60_000 
 
 test('the strangers follow the celebrity', { timeout: 60_000 }, async () => {
   // In this app, everybody may read all people.
-  const app = drawApp(16);
+  const app = drawApp(13);
   const tenants = drawTenants(app, 0);
   await using graph = await TenantGraph.start(app, tenants, 600);
   const person = celebrityOf(tenants);
