@@ -100,7 +100,10 @@ describePage('docs/operating.md', (page) => {
   test('the machines are upgraded from the former release, and jobs run after each step', async () => {
     const { blocks, machine, token } = await prepareMachines();
     const [{ program }, { file }] = [unpackProgram(readFixture(formerRelease).program), await sharedPackage()];
-    machine.write('instaface.graphql', 'extend type Mutation { welcomeLater(handle: String!): Boolean @access(call: ["everybody"]) }');
+    machine.write(
+      'instaface.graphql',
+      'extend type Mutation { welcomeLater(handle: String!): Boolean @access(call: ["everybody"]) }',
+    );
     machine.write('instaface.functions.mjs', functions);
     await machine.run(
       'for nth in 1 2 3; do mkdir $nth && cp cluster* tokens instaface.* $nth && echo {} > $nth/package.json; done',

@@ -20,8 +20,9 @@ const fillingNotes = scaled(20_000);
 /** A server with 1 GB has about 960 MiB. The rest is for the system. */
 const memoryMiBMax = 800;
 
+const isPublic = '@intended(who: "everybody", may: ["download it"])';
 const schema = `
-  extend type Note { body: String cover: Picture attachment: File }
+  extend type Note { body: String cover: Picture ${isPublic} attachment: File ${isPublic} }
   extend type Mutation { noteSecretLater: Boolean @access(call: ["signedIn"]) }`;
 
 const functions = `

@@ -37,7 +37,7 @@ describeWithService('the package', namespaces, () => {
     expect(await machine.run('yarn test')).toMatch(/ pass [1-9]/);
 
     // Async functions and the decoder of pictures run in processes of their own.
-    machine.write('instaface.graphql', 'extend type Query { greeting: String @async }');
+    machine.write('instaface.graphql', 'extend type Query { greeting: String @async @visitors }');
     machine.write('instaface.functions.mts', "export const greeting = async () => 'hello';");
     await machine.up('yarn instaface up --nodes 1 --no-demo --no-bot');
     await servesPages(machine);
