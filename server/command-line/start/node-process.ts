@@ -133,7 +133,8 @@ export class NodeProcess {
     const { databaseUrl, redisUrl, secret, env, under, program } = this.options;
     mkdirSync(this.folder, { recursive: true });
     const log = openSync(join(this.folder, 'node.log'), 'a');
-    const args = Object.entries(nodeFlags(this.options)).flatMap(([name, value]) => [`--${kebab(name)}`, value]);
+    const flags = Object.entries(nodeFlags(this.options)).filter(([, value]) => value !== '');
+    const args = flags.flatMap(([name, value]) => [`--${kebab(name)}`, value]);
     const [command = '', ...commandLine] = [...(under ?? []), process.execPath, program ?? ownProgram, 'node', ...args];
     // Secrets are passed in the environment: every user of the machine can see arguments.
     const child = spawn(command, commandLine, {
