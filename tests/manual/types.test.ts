@@ -44,6 +44,19 @@ describePage('docs/reference/types.md', (page) => {
     expect(await stored()).not.toContain('ada@example.org');
   });
 
+  test('refuses a renamed property without @was, unless the graph begins empty', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Wallet @entity { credits: Int }');
+    const up = await machine.up();
+    const id = await machine.create('Wallet', { credits: 7 });
+    machine.write('instaface.graphql', 'type Wallet @entity { balance: Int }');
+    await up.prints(page.take('WAS_MISSING', { V2FsbGV0OjE3: id }).trim());
+    expect(await machine.data('{ wallets { nodes { credits } } }')).toEqual({ wallets: { nodes: [{ credits: 7 }] } });
+    await up.stop();
+    await machine.up(`instaface ${page.take('up --fresh')} --nodes 1`);
+    expect(await machine.data('{ wallets { nodes { balance } } }')).toEqual({ wallets: { nodes: [] } });
+  });
+
   test('refuses a gained right, until it is accepted', async () => {
     const machine = await newMachine();
     const schema = (where: string, field = '') => `enum Profile { PUBLIC PRIVATE }
