@@ -265,7 +265,7 @@ END`;
         packFormerRelease(join(machine.folder, 'instaface-0.8.0.tgz'));
         await machine.run('mv small-server /run/new-files && cp instaface.graphql /run/new.graphql');
         // In 0.8.0 the files of the server say this, and not the schema.
-        edit(machine, 'instaface.graphql', / @accounts @noSocial/, '');
+        edit(machine, 'instaface.graphql', / @accounts @noSocial/, ' @strict');
         await useFormerFiles(machine);
         await machine.run('npm install ./instaface-0.8.0.tgz');
       });
