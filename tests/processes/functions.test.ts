@@ -16,7 +16,7 @@ const toolNames = Array.from({ length: 60 }, (_, nth) => `tool-${nth}`);
 
 /** The functions of the tool library, with other work at set times: a night would take too long. */
 const functions = `
-export * from ${JSON.stringify(join(library, 'instaface.functions.ts'))};
+export * from './library.mts';
 export const schedule = { tick: '* * * * * *' };
 export async function tick(_, client) {
   await fetch(process.env.MAIL_URL, { method: 'POST', headers: { 'idempotency-key': client.key }, body: '{ "text": "tick" }' });
@@ -49,6 +49,7 @@ async function mailService() {
 async function startLibrary(mailUrl: string) {
   const folder = testFolder();
   writeFileSync(join(folder, 'instaface.functions.ts'), functions);
+  copyFileSync(join(library, 'instaface.functions.ts'), join(folder, 'library.mts'));
   copyFileSync(join(library, 'instaface.graphql'), join(folder, 'instaface.graphql'));
   const env = { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), MAIL_URL: mailUrl };
   const cluster = await startSteadyCluster({ env });
