@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { dirname, join } from 'node:path';
 import { readFileSync, existsSync } from 'node:fs';
 
@@ -5,16 +6,12 @@ import { readFileSync, existsSync } from 'node:fs';
  * The folder of the program, with `package.json`, `schema/`, `dist/` and `web/dist/`: a clone or an installed package. All other paths must
  * start here, not at the path of a module, because compiled files are in another folder than their sources.
  */
-export const programFolder = packageFolderOf(import.meta.dirname);
+export const programFolder = packageFolderOf(import.meta.dirname) ?? assert.fail('The program has no package.json.');
 
-/**
- * Node's `findPackageJSON` fails under Yarn's Plug'n'Play. On Windows it returns a namespaced path, from which Node 22
- * cannot start a program.
- */
-function packageFolderOf(folder: string): string {
+/** The nearest folder with a `package.json`. Node's `findPackageJSON` fails under Yarn's Plug'n'Play. */
+export function packageFolderOf(folder: string): string | null {
   if (existsSync(join(folder, 'package.json'))) return folder;
-  if (dirname(folder) === folder) throw new Error(`There is no package.json above ${import.meta.url}.`);
-  return packageFolderOf(dirname(folder));
+  return dirname(folder) === folder ? null : packageFolderOf(dirname(folder));
 }
 
 /** The folder of the built console. */

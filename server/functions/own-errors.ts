@@ -2,6 +2,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageFolderOf } from '#server/config/program-folder.ts';
 import type { FunctionsCode } from './messages.ts';
 
 /** The file and the line of the first frame, which may have the name of a function. The code of `eval` counts for its caller. */
@@ -19,8 +20,8 @@ export function isOwnRefusal(error: unknown, { file, texts }: FunctionsCode): bo
   const text = texts[path] ?? Object.entries(texts).find(([each]) => withoutLinks(each) === path)?.[1];
   // A package may cut its own frames off. The stack then begins at the app's call, where no Error is made.
   if (text !== undefined) return isEval !== undefined || /Error/.test(text.split('\n')[Number(line) - 1] ?? '');
-  // The app may also import its files by a computed path or an alias.
-  const folder = withoutLinks(dirname(file)) + sep;
+  // The app may also import the files of its package by a computed path or an alias.
+  const folder = withoutLinks(packageFolderOf(dirname(file)) ?? dirname(file)) + sep;
   return path.startsWith(folder) && !path.slice(folder.length).split(sep).includes('node_modules');
 }
 

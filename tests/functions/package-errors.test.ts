@@ -6,13 +6,13 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { change, newFolder } from './app-with-functions.ts';
 
 const files = {
-  'instaface.graphql': `extend schema @noSocial
+  'graph/instaface.graphql': `extend schema @noSocial
     type Note @entity @access(read: ["everybody"]) { how: String! }
     extend type Mutation {
       inCommit(how: String!): Boolean @access(call: ["everybody"])
       waiting(how: String!): Boolean @async @access(call: ["everybody"])
     }`,
-  'instaface.functions.mjs': `import { readFileSync } from 'node:fs';
+  'graph/instaface.functions.mjs': `import { readFileSync } from 'node:fs';
     import * as mailer from 'mailer';
     import { refuse } from './refusals (old).mjs';
     import { refuse as byAlias } from '#refusals';
@@ -29,7 +29,7 @@ const files = {
     export const inCommit = ({ how }) => ways[how]();
     export const waiting = async ({ how }) => ways[how]();
     export const Note = ({ how }) => ways[how]();`,
-  'refusals (old).mjs': "export function refuse() { throw Error('no'); }",
+  'graph/refusals (old).mjs': "export function refuse() { throw Error('no'); }",
   'aliased.mjs': "export function refuse() { throw new Error('no'); }",
   'package.json': '{ "imports": { "#refusals": "./aliased.mjs" } }',
   'node_modules/mailer/index.js': `
@@ -50,7 +50,7 @@ test('a function, an async field and a trigger refuse only with an Error of the 
   }
   symlinkSync(folder, link, 'junction');
   const log = (line: string): void => void lines.push(line);
-  const graph = await startPatiently({ schema: join(link, 'instaface.graphql'), memory: true, log });
+  const graph = await startPatiently({ schema: join(link, 'graph', 'instaface.graphql'), memory: true, log });
   onTestFinished(() => graph.stop());
   for (const field of [
     'inCommit(how: $how)',
