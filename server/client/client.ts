@@ -265,7 +265,10 @@ export class Client implements Operations {
     if (this.#learnsUrls) void this.#askNodes();
     const { keepalive = false, timeoutMs, unansweredMs } = operation;
     const asked = { hasKey: keys !== 'all', hasOwnKeys: keys === 'some' };
-    return this.#retries.ask(body, { ...options, ...asked, isMutation, timeoutMs, unansweredMs, keepalive });
+    const answer = this.#retries.ask(body, { ...options, ...asked, isMutation, timeoutMs, unansweredMs, keepalive });
+    if (!isMutation || this.session?.person !== null || !/\bconfirmEmail\b/.test(request.query)) return answer;
+    // An account gets its rights with its confirmation, so only a new session shows its person.
+    return answer.finally(() => this.#sessions.token(true).catch(() => undefined));
   }
 
   /** The token that the next request would carry, for a request that the app sends itself. */

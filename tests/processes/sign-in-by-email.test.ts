@@ -85,7 +85,7 @@ test('an address has one account, whichever node is asked and whichever leads', 
   );
   const winner = answers[0].errors === undefined ? ada : bob;
   const { person } = await clientAt(0).signIn('CHAIR@example.org', password);
-  expect(await winner.query('{ me { id } }')).toEqual({ me: { id: person?.id } });
+  expect([await winner.query('{ me { id } }'), winner.session?.person]).toEqual([{ me: { id: person?.id } }, person]);
 
   const token = await operatorToken(cluster.node('n1').options.secret);
   const names = Array.from({ length: imported }, (_, nth) => `p${nth}@example.org`);
