@@ -200,7 +200,7 @@ async function changeAndGoBack({ folder, ports, run }: App, ada: Client): Promis
   const urls = ports.map(urlAt);
   appendFileSync(
     join(folder, 'instaface.graphql'),
-    'extend type Photo { isOld: Boolean! @default(value: false) } extend type Mutation { greet: String }',
+    'extend type Photo { isOld: Boolean! @default(value: false) } extend type Mutation { greet: String @access(call: ["signedIn"]) }',
   );
   appendFileSync(join(folder, 'instaface.functions.ts'), "export const greet = () => 'hello';");
   expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
@@ -280,7 +280,7 @@ async function onThreeMachines(app: App, s3: S3Program): Promise<void> {
   const schema = readFileSync(file, 'utf8');
   appendFileSync(
     file,
-    'type Pin @entity @access(read: ["mayRead(note)"], write: ["mayUpdate(note)"]) { cover: Picture note: Note @association(type: "pins", inverse: "pinnedby") }',
+    'type Pin @entity @access(read: ["mayRead(note)"], write: ["mayUpdate(note)"]) { cover: Picture @intended(who: "everybody", may: ["download it"]) note: Note @association(type: "pins", inverse: "pinnedby") }',
   );
   const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
   appendFileSync(join(folder, 'instaface.functions.mts'), mail);
