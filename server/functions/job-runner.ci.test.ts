@@ -1,6 +1,6 @@
 // Goal: whatever a job does wrong, only it fails. Method: real processes, and a sound job that runs until the test lets it end.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { JobRunner, type JobOutcome } from './job-runner.ts';
@@ -19,7 +19,7 @@ function runnerWith({ text = jobs, jobMsMax = 60_000 } = {}) {
   writeFileSync(file, text);
   const [queries, lines, released] = [[] as string[], [] as string[], Promise.withResolvers<void>()];
   const runner = new JobRunner({
-    code: () => ({ file, texts: {} }),
+    code: () => ({ file, packageFolder: dirname(file), texts: {} }),
     jobMsMax,
     execute: async (_, { query }) => {
       queries.push(query);

@@ -190,6 +190,8 @@ export interface NamedChanges {
 /** One version of the functions. */
 export interface FunctionsCode {
   readonly file: string;
+  /** The nearest folder with a `package.json`, or else that of the file. */
+  readonly packageFolder: string;
   /** The texts of that file and of those that it imports by relative paths, by their absolute paths. */
   readonly texts: Readonly<Record<string, string>>;
 }

@@ -2,12 +2,13 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { functionTypesFile } from '#server/config/own-schema.ts';
+import { packageFolderOf } from '#server/config/program-folder.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 
 export function readCode(file: string): FunctionsCode {
   const texts: Record<string, string> = {};
   addWithImports(texts, file);
-  return { file, texts };
+  return { file, packageFolder: packageFolderOf(dirname(file)) ?? dirname(file), texts };
 }
 
 /** Adds a file with those that it imports by a relative path. Packages are left out. */
