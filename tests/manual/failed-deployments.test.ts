@@ -1,12 +1,12 @@
 // Goal: whatever goes wrong in a deployment, the former version runs afterwards, and the message names the cause. Method: an app is deployed to
 // servers with systemd and Caddy. Each version has a page of its own, which a visitor asks for.
 import { execFileSync } from 'node:child_process';
-import { cpSync } from 'node:fs';
+import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
-import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { installPackage } from '#tests/support/installed-package.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { edit, newStarterApp, prepareServerFiles, serversMissing, site, siteAddress, until } from './deployed-app.ts';
@@ -260,14 +260,14 @@ END`;
       for (const server of [app.server, other]) expect(await server.run(state)).toBe('changedapp\nlock\n');
     });
 
-    test('the files and the package of 0.8.0 work before and after the new ones', async () => {
+    test('the files of 0.8.0 and the package of 0.9.0 work before and after the new ones', async () => {
       const app = await newSite(async (machine) => {
-        packFormerRelease(join(machine.folder, 'instaface-0.8.0.tgz'));
+        packFormerRelease(join(machine.folder, 'instaface-0.9.0.tgz'));
         await machine.run('mv small-server /run/new-files && cp instaface.graphql /run/new.graphql');
         // In 0.8.0 the files of the server say this, and not the schema.
         edit(machine, 'instaface.graphql', / @accounts @noSocial/, ' @strict');
         await useFormerFiles(machine);
-        await machine.run('npm install ./instaface-0.8.0.tgz');
+        await machine.run('npm install ./instaface-0.9.0.tgz');
       });
       const { machine, server } = app;
       const runs = async (version: string, command = deploy): Promise<void> => {
@@ -283,7 +283,7 @@ END`;
 
       await machine.run('npm install ./instaface-0.tgz');
       await app.refuses(failInService, /It is ready/, command);
-      expect(await server.run('instaface --version')).toBe('0.8.0\n');
+      expect(await server.run('instaface --version')).toBe('0.9.0\n');
       await runs(version);
       await machine.run(`echo 'export OTHER=${secret}' >> secrets/app.env`);
       await runs(version, command);
@@ -295,8 +295,8 @@ END`;
       await runs(version);
 
       await machine.run('mv /run/old.graphql instaface.graphql');
-      await machine.run('rm -r small-server && mv /run/old-files small-server && npm install ./instaface-0.8.0.tgz');
-      await runs('0.8.0');
+      await machine.run('rm -r small-server && mv /run/old-files small-server && npm install ./instaface-0.9.0.tgz');
+      await runs('0.9.0');
       await server.powerOff();
       await server.powerOn();
       await app.settles();
@@ -309,12 +309,14 @@ async function useFormerFiles(machine: Machine): Promise<void> {
   prepareServerFiles(machine, localCertificate);
 }
 
-/** Builds the program of 0.8.0 from its sources, and packs it without the console. */
+/** Builds the program of 0.9.0 from its sources, and packs it without the console. */
 function packFormerRelease(file: string): void {
-  const { folder } = unpackProgram(readFixture('jobs').program);
+  const { folder } = unpackProgram(readFixture(formerRelease).program);
   // The archive lacks these. Only fault tests load the second.
   for (const path of ['tsconfig.base.json', 'consensus/storage/testing'])
     cpSync(join(root, path), join(folder, path), { recursive: true });
+  // Node 26 never loads this file, and its package is not installed.
+  writeFileSync(join(folder, 'server/modules/accounts/argon2-thread.ts'), '');
   const build = `await (await import('./server/build/build-parts.ts')).buildProgram('dist');`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', build], { cwd: folder });
   execFileSync('tar', ['-czf', file, '--exclude=./node_modules', '--transform=s/^\\./package/', '.'], { cwd: folder });
