@@ -7,7 +7,7 @@ const typeDefs = parse(`
   input Filter { title: String }
   type Note { title: String }`);
 const mistakesIn = (source: string) =>
-  mistakesInDocuments({ file: '/app/f.mts', texts: { '/app/f.mts': source } }, typeDefs, '/app');
+  mistakesInDocuments({ file: '/app/f.mts', packageFolder: '/app', texts: { '/app/f.mts': source } }, typeDefs, '/app');
 
 test.each([
   ["await client.query('{ notes { name } }');", 1],
