@@ -47,17 +47,34 @@ export function initCommand(folder: string): string {
   const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
   mkdirSync(join(folder, 'small-server'), { recursive: true });
+  const files = [...templates, ...Object.entries(made)].map(([name, text]) => ({
+    name,
+    done: writeNew(folder, name, text),
+  }));
+  const { now = [], later = [] } = Object.groupBy(files, ({ name }) => (isForDeploying(name) ? 'later' : 'now'));
+  const summary = [...Map.groupBy(later, ({ done }) => done)].map(
+    ([done, all]) =>
+      `${done}  ${[...new Set(all.map(({ name }) => name.replace(/\/.*/, '/')))].join(', ')} (for deploying)`,
+  );
   return [
-    ...[...templates, ...Object.entries(made)].map(([name, text]) => writeNew(folder, name, text)),
+    ...now.map(({ done, name }) => `${done}  ${name}`),
+    ...summary,
     ...ignoreFiles.flatMap((name) => extendIgnoreFile(folder, name)),
     ...extendManifest(folder, manifest, hasApp),
     '',
     ...(hasApp ? adviceOnSwitches(folder) : []),
     ...(keepsTsconfig ? [`For typed queries, your tsconfig.json must include ${queryTypesFile}.`] : []),
     ...warningsOf(folder, manifest),
-    'Next: `npm install`. Then `npm test`, `npm start`, or `docker compose up --build`.',
+    'Next: `npm install`. Then `npm test` or `npm start`.',
     `See ${relative(folder, join(programFolder, 'docs', 'tutorial.md'))} to add a page, and deploying.md beside it.`,
   ].join('\n');
+}
+
+/** A newcomer need not look at these, so they share one line. */
+function isForDeploying(name: string): boolean {
+  return deploymentFiles.includes(name)
+    ? name !== '.gitignore'
+    : name.startsWith('secrets/') && name !== secretFiles.development;
 }
 
 /** The files that `init` writes pass no switches. An app that has got them from flags must state them. */
@@ -132,13 +149,13 @@ function newSecrets(): Readonly<Record<string, string>> {
   };
 }
 
-function writeNew(folder: string, name: string, text: string): string {
+function writeNew(folder: string, name: string, text: string): 'wrote' | 'kept ' {
   const file = join(folder, name);
-  if (lstatSync(file, { throwIfNoEntry: false }) !== undefined) return `kept   ${name}`;
+  if (lstatSync(file, { throwIfNoEntry: false }) !== undefined) return 'kept ';
   writeFileSync(file, text, { flag: 'wx' });
   // The users in containers have other ids, and must read the secrets whatever the umask is. Their folder keeps others out.
   if (name.startsWith('secrets/')) chmodSync(file, 0o644);
-  return `wrote  ${name}`;
+  return 'wrote';
 }
 
 function extendIgnoreFile(folder: string, name: string): readonly string[] {
