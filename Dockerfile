@@ -5,9 +5,9 @@ COPY package.json package-lock.json ./
 # The bundler's own program is an optional package. Without scripts: they would build what is not copied yet.
 RUN npm ci --include=dev --include=optional --ignore-scripts --no-audit --no-fund
 COPY . .
-RUN node --disable-warning=ExperimentalWarning server/build/build.ts program client && \
+RUN node server/build/build.ts program client && \
   mkdir sdl && cp --parents server/modules/*/*.graphql sdl && \
-  mkdir native && cp -r node_modules/sharp node_modules/@img node_modules/detect-libc node_modules/semver native
+  npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 
 FROM node:26-slim
 WORKDIR /app
@@ -17,8 +17,7 @@ COPY package.json LICENSE ./
 COPY schema ./schema
 COPY --from=build /app/sdl ./
 COPY server/operations ./server/operations
-# The compiled program contains the packages that it uses, except for sharp, which is native.
-COPY --from=build /app/native ./node_modules
+COPY --from=build /app/node_modules ./node_modules
 COPY --from=build /app/dist ./dist
 COPY --from=build /app/web/dist ./web/dist
 # So that `docker compose exec node1 instaface status` is all there is to type.

@@ -4,18 +4,19 @@ FROM node:26-slim AS base
 ENV INSTAFACE_PAGES=""
 WORKDIR /app
 COPY package*.json *.tgz ./
+# npm refuses an app that demands pnpm, and `prepare` may call a tool of development, such as husky.
+RUN npm pkg delete devEngines scripts.prepare --force
 
 # This stage builds the pages. Its packages stay out of the image.
 FROM base AS build
 RUN [ -z "$INSTAFACE_PAGES" ] || npm install --include=dev --no-audit --no-fund
 COPY . .
-RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present && { [ -f "$INSTAFACE_PAGES/200.html" ] || ls "$INSTAFACE_PAGES/index.html"; } && rm -rf node_modules; }
+RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present --force && { [ -f "$INSTAFACE_PAGES/200.html" ] || ls "$INSTAFACE_PAGES/index.html"; } && rm -rf node_modules; }
 
 FROM base
 # `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.
-# The optional packages of Instaface are the decoder of pictures, and a second Node, which the image does not need.
 # The folders are for volumes, which take over their owner.
-RUN npm install --omit=dev --no-audit --no-fund && rm -rf node_modules/node-linux-* node_modules/.bin/node ~/.npm \
+RUN npm install --omit=dev --no-audit --no-fund && rm -rf ~/.npm \
   && install -d -o node -g node /data /pictures /archive /backups /nodes /nodes/n1 /nodes/n2 /nodes/n3
 ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_READY_PORT=4200 INSTAFACE_PEER_HOST=0.0.0.0 \
   PATH=/app/node_modules/.bin:$PATH NODE_ENV=production
@@ -25,7 +26,7 @@ USER node
 # Healthy means ready, so a rolling restart can wait for it. A node may take minutes to warm up. The image has no curl.
 HEALTHCHECK --interval=2s --timeout=10s --start-period=10m --retries=15 CMD ["bash", "-c", \
   "exec 3<>/dev/tcp/$INSTAFACE_HOST/$INSTAFACE_PORT && printf 'GET /health/ready HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3 && head -1 <&3 | grep 200"]
-ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "node_modules/instaface/dist/instaface.js"]
+ENTRYPOINT ["node", "node_modules/instaface/dist/instaface.js"]
 CMD ["node"]
 COPY --from=build --chown=node:node /app .
 # The build fails if a node would not start with the schema and the functions.

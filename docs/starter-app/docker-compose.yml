@@ -22,7 +22,7 @@ x-tool: &tool
 
 services:
   proxy:
-    image: nginx:1.28
+    image: nginx:1.30
     restart: unless-stopped
     logging: { driver: local }
     ports: ['127.0.0.1:${PROXY_PORT:-8080}:8080']

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { programFolder } from '#server/config/program-folder.ts';
+import { lockFile } from './file-lock.ts';
 
 export interface Part {
   readonly name: string;
@@ -21,19 +21,11 @@ export async function buildIfStale(part: Part): Promise<void> {
   const hash = hashOf(part);
   const isFresh = (): boolean => existsSync(hashFile) && readFileSync(hashFile, 'utf8') === hash;
   if (isFresh()) return;
-  using _ = lock(join(programFolder, '.cache', `build-${part.name}.lock`));
+  using _ = lockFile(join(programFolder, '.cache', `build-${part.name}.lock`), waitMsMax);
   if (isFresh()) return;
   process.stderr.write(`Building the ${part.name}, since its sources changed.\n`);
   await part.build(part.output);
   writeFileSync(hashFile, hash);
-}
-
-/** SQLite locks the file through the system, which frees it when the process ends, however it ends. */
-function lock(file: string): DatabaseSync {
-  mkdirSync(dirname(file), { recursive: true });
-  const database = new DatabaseSync(file, { timeout: waitMsMax });
-  database.exec('BEGIN EXCLUSIVE');
-  return database;
 }
 
 function hashOf({ sources, output }: Part): string {

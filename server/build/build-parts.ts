@@ -9,15 +9,6 @@ const alone = { configFile: false, root: programFolder, publicDir: false, logLev
 
 const threadsOfModules = globSync('server/modules/*/*-{thread,process}.ts', { cwd: programFolder });
 
-/** Without the packages, the source maps are a sixth as large, and a node can read one while it serves. */
-const onlyOwnSourceMaps: Plugin = {
-  name: 'only-own-source-maps',
-  transform: {
-    filter: { id: /node_modules/ },
-    handler: (code) => ({ code, map: { version: 3, sources: [], names: [], mappings: '' } }),
-  },
-};
-
 /** What the program's folder holds besides the program: the other parts, and the record of `buildIfStale`. */
 const besideProgram = new Set(['client', 'types', '.built-from']);
 
@@ -31,17 +22,13 @@ const withoutEarlierFiles: Plugin = {
   },
 };
 
-/** Compiles the program with its packages into a few files that load fast. Minified, they load no faster, and stack traces lose names. */
+/** Compiles the program into a few files that load fast. Minified, they load no faster, and stack traces lose names. */
 export async function buildProgram(outDir: string): Promise<void> {
   await build({
     ...alone,
-    plugins: [nativeDecoder, onlyOwnSourceMaps, withoutEarlierFiles],
-    ssr: {
-      noExternal: true,
-      // Optional, and compiled for the machine: the packages that use them look for them at run time.
-      external: ['sharp', 'bufferutil', 'utf-8-validate'],
-      resolve: { conditions: ['node'], mainFields: ['main'] },
-    },
+    plugins: [nativeDecoder, withoutEarlierFiles],
+    // All other packages are dependencies. This one would bring an install script (`native-decoder.ts`).
+    ssr: { noExternal: ['msgpackr'] },
     build: {
       ssr: true,
       target: 'node26',

@@ -1,5 +1,5 @@
-// Builds everything that the package contains. npm runs this before it packs the package and when it installs it from a git URL, but also
-// after `npm ci` in a clone. There, without the development packages, there is nothing to build with.
+// Builds everything that the package contains. npm runs this before it packs the package (`prepack`), and after an installation in a clone, as for
+// a git URL (`postprepare`). A script named `prepare` would do both, but npm warns of it in each app. Without the development packages, there is nothing to build with.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -309,7 +309,7 @@ export class Connection {
 
   #dial(attempt: number, token: string | null): void {
     if (typeof WebSocket === 'undefined') {
-      const message = 'live queries and subscriptions need WebSocket: use Node 22, or set globalThis.WebSocket';
+      const message = 'live queries and subscriptions need WebSocket: use Node 26, or set globalThis.WebSocket';
       return this.#endAll((sink) => sink.error([{ message, extensions: { code: 'BAD_INPUT' } }]));
     }
     const socket = new WebSocket(`${this.origin.replace(/^http/, 'ws')}/graphql`, 'graphql-transport-ws');

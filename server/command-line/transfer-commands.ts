@@ -1,5 +1,4 @@
 import { constants } from 'node:os';
-import { SingleBar } from 'cli-progress';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { DryRun } from '#server/import-export/transfer/import-records.ts';
 import { withCluster, type ClusterFlags } from './cluster-access.ts';
@@ -139,6 +138,7 @@ async function withBar(
   isJson: boolean,
   act: (onProgress: ImportOptions['onProgress']) => Promise<() => void>,
 ): Promise<void> {
+  const { SingleBar } = await import('cli-progress');
   const bar = new SingleBar({
     format: '{bar} {percentage}% | {stage} {value}/{total} | {eta_formatted}',
     stream: process.stderr,

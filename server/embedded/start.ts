@@ -175,11 +175,8 @@ export async function start(options: StartOptions = {}): Promise<Graph> {
 
 const nodeVersionMin = 26;
 
-/** npm installs a Node 26 with the package, which its scripts use. A program that was started otherwise may run on an older one. */
 function refuseOldNode(): void {
   if (Number.parseInt(process.versions.node) >= nodeVersionMin) return;
-  const message =
-    `start() needs Node ${nodeVersionMin} or newer, and this is ${process.version}. npm has installed Node 26 with this package on ` +
-    'Linux (x64, arm64): start the program as an npm script, or with npx node';
+  const message = `start() needs Node ${nodeVersionMin} or newer, and this is ${process.version}: install it from nodejs.org`;
   throw Object.assign(new Error(message), { code: 'NODE_TOO_OLD' });
 }

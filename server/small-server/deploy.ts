@@ -31,8 +31,6 @@ export async function deploy({ folder, servers: named, waitSeconds }: DeployOpti
   process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
   const stop = new AbortController();
   handleStopSignals({ onStop: () => stop.abort(), onInsist: () => process.exit(1) });
-  // The channel to the launcher, which that watches, would keep this process running.
-  process.channel?.unref();
   const { signal } = stop;
   const deployment = { id: randomBytes(6).toString('hex'), waitSeconds, hasOtherServers: servers.length > 1 };
   let archive: string;

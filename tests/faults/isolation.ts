@@ -36,8 +36,6 @@ export async function runIsolated(program: string, args: readonly string[]): Pro
     if (child.connected) child.send(signal);
   };
   handleStopSignals({ onStop: (signal) => forward(signal ?? 'SIGTERM'), onInsist: forward });
-  // The channel to the launcher would keep this process alive after the run.
-  process.channel?.unref();
   const watch = removeAfter(child.pid ?? 0, folder);
   try {
     return await new Promise((resolve, reject) => {

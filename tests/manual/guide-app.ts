@@ -20,7 +20,8 @@ const pagePackages = ['react', 'react-dom', 'vite', '@types/react', '@types/reac
 export async function buildGuideApp(files: Texts): Promise<string> {
   const folder = testFolder();
   mkdirSync(join(folder, 'web'));
-  const { devDependencies: versions } = JSON.parse(read('package.json'));
+  const manifest = JSON.parse(read('package.json'));
+  const versions = { ...manifest.dependencies, ...manifest.devDependencies };
   const devDependencies = {
     ...JSON.parse(read('docs/starter-app/package-additions.json')).devDependencies,
     ...Object.fromEntries(pagePackages.map((name) => [name, versions[name]])),

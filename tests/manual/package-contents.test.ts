@@ -15,7 +15,8 @@ const linesOf = (program: string, ...words: readonly string[]): readonly string[
   execFileSync(program, words, { cwd: root, encoding: 'utf8' }).trim().split(/\r?\n/);
 const read = (file: string): string => readFileSync(join(installed, file), 'utf8');
 const proseOf = (page: string): string => read(page).replaceAll(/^ *```[^]*?^ *```/gm, '');
-const isBuilt = (file: string): boolean => /^(web\/)?dist\//.test(file);
+/** Bundled dependencies count too. */
+const isBuilt = (file: string): boolean => /^((web\/)?dist|node_modules)\//.test(file);
 
 beforeAll(async () => {
   const { file, app } = await sharedPackage();

@@ -1,8 +1,8 @@
-// Goal: the package runs outside the clone as README.md says: from a file, and on the oldest versions of Node that the manual
-// names. Method: npm installs it, and those versions, in empty folders.
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, readFileSync } from 'node:fs';
-import { basename, delimiter, join } from 'node:path';
+// Goal: the package runs outside the clone as README.md says: from a file, and on the first Node 26.
+// Method: npm installs it, and versions of Node, in empty folders.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -11,14 +11,11 @@ import { newMachine, stepMsMax, systemPath, type Machine } from './machine.ts';
 import { describePage } from './page.ts';
 import { servesPages } from './serves-pages.ts';
 
-/** Installs the version of Node that a page names after these words. Returns the folder of its program. */
-function installNode(machine: Machine, page: string, words: string): string {
-  const text = readFileSync(join(root, page), 'utf8').replaceAll(/\s+/g, ' ');
-  const [, major, minor = 0] =
-    new RegExp(`${words} (\\d+)(?:\\.(\\d+))?`).exec(text) ?? expect.fail(`${page}: no "${words}"`);
+/** Returns the path of the program. */
+function installNode(machine: Machine, version: string): string {
   const [folder, name] = [join(machine.folder, 'old'), `node-linux-${process.arch}`];
-  installPackage(folder, `${name}@${major}.${minor}.0`);
-  return join(folder, 'node_modules', name, 'bin');
+  installPackage(folder, `${name}@${version}`);
+  return join(folder, 'node_modules', name, 'bin', 'node');
 }
 
 type Lists = Record<'friends' | 'likes', { readonly nodes: readonly unknown[] }>;
@@ -46,17 +43,15 @@ describePage('README.md', (page) => {
     page.notRun('`tests/e2e/compose.test.ts` starts these containers', 'docker compose up');
   });
 
-  test('creates and starts the app with the oldest Node for npm, runs its client, and stops at Ctrl-C', async () => {
+  test('creates and starts the app, runs its client, and stops at Ctrl-C', async () => {
     const machine = await newMachine({ installed: false });
-    const PATH = `${installNode(machine, 'docs/operating.md', 'only needs Node')}${delimiter}${systemPath}`;
-    machine.env['PATH'] = PATH;
     const { file } = await sharedPackage();
     copyFileSync(file, join(machine.folder, basename(file)));
     const commands = page.take('npx instaface init').trim().split('\n');
     // The machine has no network, and npm needs the registry.
     execFileSync('bash', ['-ec', commands.slice(0, -1).join('\n')], {
       cwd: machine.folder,
-      env: { ...environmentOutsideNpm, PATH },
+      env: { ...environmentOutsideNpm, PATH: systemPath },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const withoutComments = machine.read('instaface.graphql').replaceAll(/^ *[#"].*\n/gm, '');
@@ -79,16 +74,38 @@ describePage('README.md', (page) => {
     expect(pids).toMatch(/^\d+\n$/);
     await up.stop();
     expect(await machine.run(`for pid in ${pids.trim()}; do [ ! -e /proc/$pid ] || echo $pid; done`)).toBe('');
-    // As with pnpm, which does not give scripts the Node of the package.
-    await machine.run('rm node_modules/.bin/node');
     expect(await machine.run('npm test')).toMatch(/ pass 1\n/);
     page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm test', 'npm pack');
-    page.notRun('asks the registry', 'npm audit');
+  });
+
+  test('says on an older Node what it needs', async () => {
+    const machine = await newMachine();
+    const old = installNode(machine, '24.0.0');
+    const needed = /needs Node 26 or newer, and this is v24\.0\.0: install it from nodejs\.org/;
+    await expect(machine.run(`${old} node_modules/.bin/instaface up`)).rejects.toThrow(needed);
+    machine.write('embed.js', "import { start } from 'instaface'; await start({ memory: true });");
+    await expect(machine.run(`${old} embed.js`)).rejects.toThrow(needed);
+  });
+
+  test('installs without a warning in at most 110 MB, and keeps its graphql beside that of an app', async () => {
+    const machine = await newMachine({ installed: false });
+    installPackage(machine.folder, 'graphql@16');
+    const words = ['install', '--no-fund', (await sharedPackage()).file];
+    const installed = spawnSync('npm', words, { cwd: machine.folder, env: environmentOutsideNpm, encoding: 'utf8' });
+    expect(installed).toMatchObject({ status: 0, stderr: '' });
+    const [bytes] = (await machine.run(`du -sb ${(await sharedPackage()).app}/node_modules`)).split('\t');
+    expect(Number(bytes)).toBeLessThan(110_000_000);
+    await machine.up('npx instaface up --nodes 1 --no-demo --no-bot');
+    const states = machine.follow('subscription { cluster { leader { id } } }');
+    await states.prints('"leader":{"id":"n1"}');
+    expect(await machine.run(`curl -s 'http://127.0.0.1:4000/graphql?query=%7Bnone%7D'`)).toContain(
+      'Cannot query field',
+    );
   });
 
   test('runs a node and a graph on the oldest Node for the program, beside a node on a newer one', async () => {
     const machine = await newMachine();
-    const old = join(installNode(machine, 'docs/operating.md', 'The program needs Node'), 'node');
+    const old = installNode(machine, '26.0.0');
     // In a clone, the build runs first, from its sources.
     execFileSync(old, [join(root, 'server', 'build', 'build.ts'), 'program'], { stdio: 'pipe' });
     const flags = '--accounts --peers n1=127.0.0.1:4101,n2=127.0.0.1:4102';

@@ -5,7 +5,8 @@ import { root } from './examples.ts';
 
 export const tutorial = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
 
-const { devDependencies: versions } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const versions = { ...manifest.dependencies, ...manifest.devDependencies };
 /** The exact versions of the clone in place of their major ones, so that a new release does not change this test. */
 export const pinned = Object.fromEntries(
   ['react', 'react-dom', 'vite', '@types/react', '@types/react-dom'].map((name) => [

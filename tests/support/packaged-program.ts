@@ -1,4 +1,4 @@
-import { chmodSync, cpSync, globSync, mkdirSync, symlinkSync } from 'node:fs';
+import { chmodSync, cpSync, globSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownProgram, programFolder } from '#server/config/program-folder.ts';
@@ -14,7 +14,7 @@ export const packagedEnvironment =
   folderOfRun === undefined ? {} : { NODE_COMPILE_CACHE: join(folderOfRun, '.cache', 'compiled') };
 
 /**
- * Copies the compiled program away from the clone's sources and `node_modules`, for this run. So a test fails if the
+ * Copies the compiled program away from the clone's sources and development packages, for this run. So a test fails if the
  * program needs something that the package lacks.
  */
 export function packageProgram(): void {
@@ -24,9 +24,15 @@ export function packageProgram(): void {
   const copied = ['package.json', 'dist', 'schema/**/*.graphql', 'server/modules/*/*.graphql'];
   for (const path of globSync(copied, { cwd: programFolder }))
     cpSync(join(programFolder, path), join(folder, path), { recursive: true });
-  const natives = ['@msgpackr-extract', 'node-gyp-build-optional-packages', 'sharp'];
+  const manifest: { dependencies: object } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const packages = [
+    ...Object.keys(manifest.dependencies),
+    '@msgpackr-extract',
+    'node-gyp-build-optional-packages',
+    'sharp',
+  ];
   // Tests may build the console later.
-  for (const path of ['docs', 'web/dist', ...natives.map((name) => `node_modules/${name}`)]) {
+  for (const path of ['docs', 'web/dist', ...packages.map((name) => `node_modules/${name}`)]) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     symlinkSync(join(programFolder, path), join(folder, path), 'junction');
   }

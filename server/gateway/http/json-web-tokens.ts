@@ -1,5 +1,8 @@
 import { hash } from 'node:crypto';
-import { createLocalJWKSet, errors, jwtVerify, type JWTPayload, type JWTVerifyOptions } from 'jose';
+import type { JWTPayload } from 'jose';
+import * as errors from 'jose/errors';
+import { createLocalJWKSet } from 'jose/jwks/local';
+import { jwtVerify, type JWTVerifyOptions } from 'jose/jwt/verify';
 import { LRUCache } from 'lru-cache';
 import { clientRoles, type ClientRole } from '#server/config/config.ts';
 import type { Log } from '#server/observability/logger.ts';

@@ -1,5 +1,8 @@
 import { hkdfSync } from 'node:crypto';
-import { errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
+import type { JWTPayload } from 'jose';
+import * as errors from 'jose/errors';
+import { SignJWT } from 'jose/jwt/sign';
+import { jwtVerify } from 'jose/jwt/verify';
 import { secretKeys } from '#server/gateway/http/secret-keys.ts';
 
 const issuer = 'instaface';

@@ -1,5 +1,5 @@
 import { createPrivateKey, hash } from 'node:crypto';
-import { SignJWT } from 'jose';
+import { SignJWT } from 'jose/jwt/sign';
 import type { Configuration } from 'openid-client';
 import type { Config, OpenIdProvider } from '#server/config/config.ts';
 import { normalizedEmail } from '#server/graph/email.ts';

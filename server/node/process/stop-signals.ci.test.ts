@@ -1,4 +1,4 @@
-// Goal: one signal to the launcher, or the launcher's end, counts as one request to stop, even if it arrives several times. Method: the
+// Goal: one signal to the launcher, or the end of npm, counts as one request to stop, even if it arrives several times. Method: the
 // launcher runs a small test program that records the requests.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,8 @@ interface Launched {
   readonly said: () => readonly string[];
 }
 
-async function launch(): Promise<Launched> {
+/** `isUnderNpm`: a shell stands in for npx, and `launcher` is that shell. */
+async function launch({ isUnderNpm = false } = {}): Promise<Launched> {
   const folder = testFolder();
   const [program, output] = [join(folder, 'program.ts'), join(folder, 'output')];
   writeFileSync(
@@ -32,7 +33,9 @@ async function launch(): Promise<Launched> {
   );
   writeFileSync(output, '');
   const args = [join(root, 'server/launch.mjs'), relative(root, program)];
-  const launcher = spawn(process.execPath, args, { stdio: 'ignore', detached: true });
+  const [command = '', ...words] = [...(isUnderNpm ? ['sh', '-c', '"$@"; :', 'sh'] : []), process.execPath, ...args];
+  const env = { ...process.env, npm_lifecycle_event: 'npx' };
+  const launcher = spawn(command, words, { stdio: 'ignore', detached: true, env });
   const said = (): readonly string[] => readFileSync(output, 'utf8').split('\n').slice(0, -1);
   await expect.poll(said).toHaveLength(1);
   const pid = Number(said()[0]);
@@ -57,17 +60,18 @@ describeOn('Unix', 'signals to the launcher', () => {
     async (signal) => {
       const { launcher, said } = await launch();
       const ended = new Promise((end) => launcher.once('exit', (code, by) => end(by ?? code)));
-      // As a terminal does: the signal goes to the launcher, which passes it on, and to the program.
+      // As with a terminal: the signal goes to the whole group, and npm passes it on as well.
       if (launcher.pid !== undefined) process.kill(-launcher.pid, signal);
+      launcher.kill(signal);
       await expect.poll(said).toEqual([`stop ${signal}`]);
       await expect.poll(() => (launcher.kill(signal), said()), { interval: 200 }).toContain(`insist ${signal}`);
-      // The launcher ends by the same signal as its program, for the shell that waits for it.
+      // It ends by the signal itself, for the shell that waits for it.
       expect(await ended).toBe(signal);
     },
   );
 
-  test('a launcher that is killed takes its program along', async () => {
-    const { launcher, pid, said } = await launch();
+  test('an npm that is killed takes its program along', async () => {
+    const { launcher, pid, said } = await launch({ isUnderNpm: true });
     launcher.kill('SIGKILL');
     await expect.poll(said).toEqual(['stop null']);
     await expect.poll(() => isRunning(pid)).toBe(false);

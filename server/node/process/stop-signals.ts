@@ -1,15 +1,15 @@
-import { whenScriptEnds } from './script-end.mjs';
+import { whenNpmIsGone } from './npm-end.ts';
 
 /**
  * Signals that arrive within this time after the first one count as the same signal: Ctrl-C reaches every process of the terminal, and npm
- * and the launcher pass it on as well.
+ * passes it on as well.
  */
 const sameSignalMs = 1_000;
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 export type StopSignal = (typeof stopSignals)[number];
 
 export interface StopHandlers {
-  /** Called once. `signal` is null if the channel to the parent process was closed, because that process is gone. */
+  /** Called once. `signal` is null if the parent process is gone. */
   readonly onStop: (signal: StopSignal | null) => void;
   /** Called at a later signal: the user does not want to wait for a shutdown in order. */
   readonly onInsist: (signal: StopSignal) => void;
@@ -26,7 +26,7 @@ export function handleStopSignals({ onStop, onInsist }: StopHandlers): void {
   };
   for (const signal of stopSignals) process.on(signal, () => ask(signal));
   if (process.connected) process.once('disconnect', () => ask(null));
-  else whenScriptEnds(process.argv[2] ?? '', () => ask(null));
+  else whenNpmIsGone(() => ask(null));
 }
 
 /**
