@@ -40,7 +40,7 @@ export interface StoreAnswer {
  * `unavailable` it can be tried again later.
  */
 export interface GraphStore {
-  /** `sqlite`, `mysql`, `mariadb` or `tidb`, once opened. */
+  /** `sqlite`, `mysql` or `mariadb`, once opened. */
   readonly kind: string;
   /** Starts what takes long, without connecting: this node may have to lead soon. Absent if there is nothing of this kind. */
   prepare?(): void;

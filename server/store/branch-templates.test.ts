@@ -26,11 +26,8 @@ function planOf(statement: string, index: string): string {
   return steps.map(({ detail }) => detail).join('\n');
 }
 
-// TiDB's documentation of `create index` says that descending indexes are not supported. No TiDB runs here, so an ascending index stands
-// for the one that it makes.
-test('the list of the most connected is read in the order of an index, with and without descending indexes', () => {
+test('the list of the most connected is read in the order of an index', () => {
   const sort = 'USE TEMP B-TREE';
   expect(planOf(branches.mostConnected, 'type, count desc, from_id')).not.toContain(sort);
-  expect(planOf(branches.mostConnectedBackwards, 'type, count, from_id')).not.toContain(sort);
   expect(planOf(branches.mostConnected, 'type, count, from_id')).toContain(sort);
 });

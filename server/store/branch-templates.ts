@@ -145,12 +145,7 @@ export function withoutIndexDives(kind: Engine['kind'], select: string): string 
 
 function compileCounts(db: Kysely<Tables>, flavour: Flavour) {
   const counts = db.selectFrom('association_count').where('type', '=', '');
-  const most = (ofEquals: 'asc' | 'desc') =>
-    counts
-      .select(columns({ n1: 'from_id' }))
-      .orderBy('count', 'desc')
-      .orderBy('from_id', ofEquals)
-      .limit(1);
+  const most = counts.select(columns({ n1: 'from_id' })).orderBy('count', 'desc').orderBy('from_id', 'asc').limit(1);
   const ofType = db.selectFrom('entity_type_count').where('type', '=', '');
   return {
     /** type, …from */
@@ -160,9 +155,7 @@ function compileCounts(db: Kysely<Tables>, flavour: Flavour) {
       0,
     ]),
     /** type, length */
-    mostConnected: checked(limited(db, flavour, most('asc')), [null, '', 1]),
-    /** The same for a server without descending indexes, which can read an index only in one direction: of equals, the newest come first. */
-    mostConnectedBackwards: checked(limited(db, flavour, most('desc')), [null, '', 1]),
+    mostConnected: checked(limited(db, flavour, most), [null, '', 1]),
     /** type */
     countOfType: whole(ofType.select(columns({ n1: 'count' })), [null, '']),
   };

@@ -72,7 +72,7 @@ export interface Guard {
 
 /** What differs between the databases. Each call is bounded in time, and rejects with a StoreError or one of the two errors below. */
 export interface Engine {
-  /** `sqlite`, `mysql`, `mariadb` or `tidb`. Only the first connection shows which of the last three it is. */
+  /** `sqlite`, `mysql` or `mariadb`. Only the first connection shows which of the last two it is. */
   readonly kind: string;
   readonly flavour: Flavour;
   /** Runs on the writing session, statement by statement. */

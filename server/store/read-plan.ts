@@ -289,7 +289,7 @@ class QueryBranches {
 
   /** Returns a function that gives the result of the query once all rows have been taken. */
   want(query: StoreQuery): () => StoreResult {
-    const { kind, templates } = this.#parts;
+    const { templates } = this.#parts;
     switch (query.kind) {
       case 'page':
         return this.#wantPage(query);
@@ -312,11 +312,8 @@ class QueryBranches {
           { sql: templates.shuffledBefore, parameters },
         ]);
       }
-      case 'most-connected': {
-        // TiDB accepts `desc` in an index and ignores it.
-        const most = kind === 'tidb' ? templates.mostConnectedBackwards : templates.mostConnected;
-        return this.#wantIds(query.length, [{ sql: most, parameters: [query.type, query.length] }]);
-      }
+      case 'most-connected':
+        return this.#wantIds(query.length, [{ sql: templates.mostConnected, parameters: [query.type, query.length] }]);
       case 'count-of-type':
         return this.#wantNumber([{ sql: templates.countOfType, parameters: [query.type] }]);
       case 'indexed':

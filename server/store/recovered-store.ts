@@ -8,7 +8,7 @@ import { FileHolders } from './sqlite/file-holders.ts';
 import { ensureTables, presentTables } from './tables.ts';
 import { LockWait, type Engine } from './engine.ts';
 import { parseMysqlUrl } from './mysql/mysql-address.ts';
-import { listSessions, serverKind } from './mysql/mysql-engine.ts';
+import { listSessions } from './mysql/mysql-engine.ts';
 import { readMark, replaceMark } from './sql-graph-store.ts';
 import { withSession } from './backup-store.ts';
 import { isPartlyWritten } from './write-in-parts.ts';
@@ -80,10 +80,10 @@ export async function checkNoSessions(url: string, { timeoutMs }: OpenStoreOptio
 async function checkNoSessionsOn(url: string, timeoutMs: number): Promise<void> {
   const { schema } = parseMysqlUrl(url);
   await withSession(url, timeoutMs, async (session) => {
-    const [[version, foldsNames] = []] = await session.rows('select version(), @@lower_case_table_names', []);
+    const [[foldsNames] = []] = await session.rows('select @@lower_case_table_names', []);
     const folded = (name: string | null) => (Number(foldsNames) === 0 ? name : name?.toLowerCase());
     for (let waitedMs = 0; ; waitedMs += sessionsPollMs) {
-      const sessions = (await listSessions(session, serverKind(String(version)))) ?? [];
+      const sessions = await listSessions(session);
       const other = sessions.find(({ db }) => folded(db) === folded(schema));
       if (other === undefined) return;
       if (waitedMs >= sessionsEndMsMax)

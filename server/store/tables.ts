@@ -5,7 +5,7 @@ import { StoreError } from '#server/graph/store-port.ts';
 
 /** The tables of the graph. Ids, log indexes and times (milliseconds) are numbers; properties and outcomes are JSON. */
 
-/** MySQL, MariaDB and TiDB share one. */
+/** MySQL and MariaDB share one. */
 export type Flavour = 'sqlite' | 'mysql';
 
 type ColumnKind = 'number' | 'name' | 'key' | 'word' | 'text' | 'json';
@@ -159,7 +159,7 @@ const schemaVersion = 1;
 const formerNameCharactersMax = 64;
 
 /**
- * Keys are `varbinary` in MySQL, because every character collation that MySQL, MariaDB and TiDB share, even a binary one, takes `k` and
+ * Keys are `varbinary` in MySQL, because every character collation that MySQL and MariaDB share, even a binary one, takes `k` and
  * `k ` for the same key. Names (types, hashes) have no spaces, so they can be text.
  */
 const mysqlTypes: Readonly<Record<ColumnKind, string>> = {

@@ -1,5 +1,5 @@
 /**
- * Galera, Group Replication and TiDB limit the size of a transaction. Rows that exceed the limit are written in several.
+ * Galera and Group Replication limit the size of a transaction. Rows that exceed the limit are written in several.
  * If they are those of one entry, the database is between two entries for a while. A second row of `materialized` says
  * so, and nothing reads the graph until the entry is complete. Effects are absolute, so any leader can write it again.
  */

@@ -68,7 +68,7 @@ function readManifests(): readonly Manifest[] {
 
 const manifests = readManifests();
 /** Without custom resources, whose schemas belong to their operators. */
-const ofKubernetes = manifests.filter(({ apiVersion }) => !/^(pingcap|monitoring\.coreos)\.com\//.test(apiVersion));
+const ofKubernetes = manifests.filter(({ apiVersion }) => !apiVersion.startsWith('monitoring.coreos.com/'));
 
 function isKnown(kind: string): kind is keyof typeof kinds {
   return kind in kinds;
@@ -82,7 +82,7 @@ function validate(kind: string, value: unknown): void {
 describe('the manifests for Kubernetes', () => {
   test('contain all kinds of objects that a cluster needs', () => {
     expect(new Set(manifests.map(({ kind }) => kind))).toEqual(
-      new Set([...Object.keys(kinds), 'TidbCluster', 'PodMonitor']),
+      new Set([...Object.keys(kinds), 'PodMonitor']),
     );
   });
 

@@ -57,7 +57,6 @@ it.each([
   ['8.0.20', true],
   ['8.0.19', false],
   ['10.11.6-MariaDB-log', false],
-  ['8.0.11-TiDB-v8.5.0', false],
 ])('knows that %s has a name for it: %s', (version, expected) => {
   expect(knowsRowAlias(version)).toBe(expected);
 });

@@ -53,7 +53,7 @@ const clause = ' on duplicate key update ';
 
 /**
  * Rewrites the end of an insert for MySQL. From 8.0.20 on, MySQL deprecates `values(column)` and leaves a warning for each statement that
- * uses it. Its replacement, an alias for the offered row, is unknown to MariaDB and TiDB.
+ * uses it. Its replacement, an alias for the offered row, is unknown to MariaDB.
  */
 export function withRowAlias(tail: string): string {
   return tail.replace(clause, ` as offered${clause}`).replaceAll(offered, 'offered.$1');
@@ -61,7 +61,7 @@ export function withRowAlias(tail: string): string {
 
 /** Whether a server knows the alias. `version`: its answer to `select version()`. */
 export function knowsRowAlias(version: string): boolean {
-  if (/mariadb|tidb/i.test(version)) return false;
+  if (/mariadb/i.test(version)) return false;
   const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
   return major > 8 || (major === 8 && (minor > 0 || patch >= 20));
 }

@@ -27,7 +27,7 @@ import { findPrimary } from './primary-server.ts';
 const readingLanes = 2;
 const keepSessionEveryMs = 2_000;
 
-/** MySQL, MariaDB or TiDB: one session writes, two read, and another one takes long reads. */
+/** MySQL or MariaDB: one session writes, two read, and another one takes long reads. */
 export class MysqlEngine implements Engine {
   readonly flavour = 'mysql';
   readonly db: Kysely<Tables>;
@@ -39,7 +39,7 @@ export class MysqlEngine implements Engine {
   readonly #writer: MysqlLane;
   readonly #readers: readonly MysqlLane[];
   readonly #longReader: MysqlLane;
-  /** Our sessions with their connection ids. The ids are text, because those of TiDB exceed the range of a number. */
+  /** Our sessions with their connection ids. The ids are text, because they have 64 bits. */
   readonly #own = new Map<MysqlSession, string>();
   kind = 'mysql';
   #hasRowAlias = false;
@@ -243,11 +243,9 @@ export class MysqlEngine implements Engine {
   }
 
   async #endOthers(session: MysqlSession): Promise<void> {
-    const [kind, schema, own] = [this.kind, this.#schema, new Set(this.#own.values())];
-    const ended = await killOthers(session, { kind, user: this.#address.user, schema, own });
-    if (ended === null)
-      this.#log.warn({}, 'the database cannot list its sessions, so sessions of former leaders are not ended');
-    else if (ended.length > 0) this.#log.warn({ sessions: ended }, 'ended sessions of former leaders in the database');
+    const own = new Set(this.#own.values());
+    const ended = await killOthers(session, { user: this.#address.user, schema: this.#schema, own });
+    if (ended.length > 0) this.#log.warn({ sessions: ended }, 'ended sessions of former leaders in the database');
   }
 }
 
@@ -271,22 +269,19 @@ function joined(selects: JoinedSelects): Statement {
 
 const mariadbVersionMin = [10, 6] as const;
 const mysqlVersionMin = [8, 0] as const;
-const tidbListMsMax = 2_000;
 
-/** The kind of server. `version`: its answer to `select version()`, such as `8.4.3`, `10.11.6-MariaDB-log` or `8.0.11-TiDB-v8.5.0`. */
-export function serverKind(version: string): 'mysql' | 'mariadb' | 'tidb' {
-  if (/mariadb/i.test(version)) return 'mariadb';
-  return /tidb/i.test(version) ? 'tidb' : 'mysql';
+/** The kind of server. `version`: its answer to `select version()`, such as `8.4.3` or `10.11.6-MariaDB-log`. */
+export function serverKind(version: string): 'mysql' | 'mariadb' {
+  return /mariadb/i.test(version) ? 'mariadb' : 'mysql';
 }
 
 /** Refuses servers that are too old for the statements used here. MySQL 8.4 and MariaDB 10.11 are the oldest versions that are tested. */
 export function checkVersion(version: string): void {
   const kind = serverKind(version);
-  if (kind === 'tidb') return;
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [majorMin, minorMin] = kind === 'mariadb' ? mariadbVersionMin : mysqlVersionMin;
   if (major > majorMin || (major === majorMin && minor >= minorMin)) return;
-  throw new StoreError('refused', `the database is ${kind} ${version}: use MySQL 8.4, MariaDB 10.11, TiDB, or newer`);
+  throw new StoreError('refused', `the database is ${kind} ${version}: use MySQL 8.4, MariaDB 10.11, or newer`);
 }
 
 /** As `show processlist` names its columns. */
@@ -300,21 +295,12 @@ interface ListedSession {
 /**
  * Ends the sessions of this user in this schema that are not our own, and returns their ids. Every user may see and end its own sessions
  * without further rights. A session that is rolling back may hold its locks for a while yet.
- * Null: a TiDB cluster could not list its sessions in time. The claim can go on then, because the compare-and-set at the start of each
- * transaction keeps a former leader from writing.
  */
 async function killOthers(
   session: MysqlSession,
-  options: {
-    readonly kind: string;
-    readonly user: string;
-    readonly schema: string;
-    readonly own: ReadonlySet<string>;
-  },
-): Promise<readonly string[] | null> {
-  const sessions = await listSessions(session, options.kind);
-  if (sessions === null) return null;
-  const ids = sessions
+  options: { readonly user: string; readonly schema: string; readonly own: ReadonlySet<string> },
+): Promise<readonly string[]> {
+  const ids = (await listSessions(session))
     .filter(({ User, db }) => User === options.user && db === options.schema)
     .map(({ Id }) => String(Id))
     .filter((id) => !options.own.has(id));
@@ -326,22 +312,8 @@ async function killOthers(
   return ids;
 }
 
-/** The sessions that the user of this one may see. Null: a TiDB cluster could not list them in time. */
-export async function listSessions(session: MysqlSession, kind: string): Promise<readonly ListedSession[] | null> {
-  const rows = kind === 'tidb' ? await listOfTidb(session) : (await session.query('show processlist')).rows;
-  return rows as readonly ListedSession[] | null;
-}
-
-/**
- * Lists the sessions on all servers of a TiDB cluster; `show processlist` lists those on one. An id also identifies the server of its
- * session. TiDB asks even a server that has died, for up to 40 s, so the statement has a time limit.
- */
-async function listOfTidb(session: MysqlSession): Promise<readonly unknown[] | null> {
-  const list = `select /*+ max_execution_time(${tidbListMsMax}) */ cast(id as char) as Id, user as User, host as Host, db from information_schema.cluster_processlist`;
-  try {
-    return (await session.query(list)).rows;
-  } catch (error) {
-    if (errorNumberOf(error) === null) throw error;
-    return null;
-  }
+/** The sessions that the user of this one may see. */
+export async function listSessions(session: MysqlSession): Promise<readonly ListedSession[]> {
+  const rows: readonly unknown[] = (await session.query('show processlist')).rows;
+  return rows as readonly ListedSession[];
 }

@@ -20,7 +20,6 @@ it.each([
   [3118, 'refused', 'account unlock'],
   [3032, 'unavailable', 'me@db:3306/graph'],
   [3101, 'unavailable', 'me@db:3306/graph'],
-  [9007, 'unavailable', 'me@db:3306/graph'],
   [1064, 'refused', 'error 1064'],
 ])('makes %i %s, and says what to do', (errno, kind, words) => {
   const error = storeErrorOf(serverError(errno), address);
@@ -50,9 +49,8 @@ it.each([
 
 it('tells the servers apart, and refuses those that are too old', () => {
   expect(serverKind('10.11.6-MariaDB-log')).toBe('mariadb');
-  expect(serverKind('8.0.11-TiDB-v8.5.0')).toBe('tidb');
   expect(serverKind('8.4.3')).toBe('mysql');
-  for (const version of ['8.4.3', '9.1.0', '10.11.6-MariaDB', '11.8.2-MariaDB', '8.0.11-TiDB-v8.5.0']) {
+  for (const version of ['8.4.3', '9.1.0', '10.11.6-MariaDB', '11.8.2-MariaDB']) {
     expect(() => checkVersion(version)).not.toThrow();
   }
   for (const version of ['5.7.44', '10.3.39-MariaDB']) expect(() => checkVersion(version)).toThrow('use MySQL 8.4');

@@ -48,17 +48,12 @@ const transientCodes = new Set([
   1, 3, 20, 1021, 1026, 1040, 1041, 1047, 1053, 1077, 1114, 1129, 1152, 1158, 1159, 1160, 1161, 1184, 1203, 1226, 1317,
   1927, 1969, 3024, 3032, 3101, 3169, 3781, 3782, 3783, 3796, 3797, 3798, 3799, 4031,
 ]);
-/**
- * Temporary errors of TiDB: a commit to be tried again, a schema that changed during a transaction, and a part of the cluster that does not
- * answer in time (docs.pingcap.com/tidb/stable/error-codes).
- */
-const passingOfTidb = new Set([8022, 8028, 9001, 9002, 9003, 9004, 9005, 9007]);
 
 /**
  * Errors for a transaction that is too large: for Galera (1180), the cache of the binary log (1197, 1534), the table of
- * locks (1206), Group Replication (3100, 3231) and TiDB (8004). 1180 and 3100 have other causes too.
+ * locks (1206) and Group Replication (3100, 3231). 1180 and 3100 have other causes too.
  */
-const tooLarge = new Set([1180, 1197, 1206, 1534, 3100, 3231, 8004]);
+const tooLarge = new Set([1180, 1197, 1206, 1534, 3100, 3231]);
 /** Galera also reports its limit in bytes under the number for unknown errors. */
 const unknownError = 1105;
 
@@ -81,7 +76,7 @@ export function storeErrorOf(error: unknown, address: MysqlAddress): Error {
   if (lockWaits.has(number)) return new LockWait(message, options);
   if (tooLarge.has(number) || (number === unknownError && /writeset size/i.test(message)))
     return new TooLarge(`${where}: ${message}`, options);
-  if (transientCodes.has(number) || passingOfTidb.has(number)) return unavailable(`: ${message}`);
+  if (transientCodes.has(number)) return unavailable(`: ${message}`);
   if (readOnly.has(number))
     return unavailable(` is read-only (${message}): point DATABASE_URL at the primary, or promote this replica`);
   const closed = lockedOut[number];

@@ -49,7 +49,7 @@ export class MysqlSession {
       connectTimeout: timeoutMs,
       enableKeepAlive: true,
       keepAliveInitialDelay: keepAliveAfterMs,
-      // Whole numbers beyond the range of a number arrive as text. Our columns have none, but the ids of TiDB's sessions do.
+      // Whole numbers beyond the range of a number arrive as text. Our columns have none, but the ids of sessions have 64 bits.
       supportBigNumbers: true,
       // An update reports the rows that it matched, not only those that it changed: the compare-and-set counts them.
       flags: ['FOUND_ROWS'],
