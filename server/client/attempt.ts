@@ -44,7 +44,7 @@ export interface RequestOptions {
 
 interface AttemptOptions extends RequestOptions {
   readonly key: string | null;
-  /** A missing route counts as success. Nodes before 0.7.0 lack the route that checks an upload, and a proxy may too. */
+  /** A missing route counts as success. A proxy may lack the route that checks an upload. */
   readonly isOptional?: boolean;
 }
 

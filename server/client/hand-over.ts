@@ -7,7 +7,7 @@
  * 2. The client keeps a nonce in its tab, and sends the browser with it to the plain page of its own nodes.
  * 3. That page opens the app again, with the session that it has kept and with the nonce.
  *
- * A referrer from the host of the nodes spares steps 2 and 3. Clients of 0.7.0 know only that proof.
+ * A referrer from the host of the nodes spares steps 2 and 3.
  */
 import { plainPageDetour, plainPageId, plainPagePath, repairedLink } from '#schema/account-links.ts';
 import { newKey } from './idempotency-key.ts';
@@ -19,7 +19,7 @@ export type HandOver = Session | string;
 const key = 'instaface.hand-over';
 const sentKey = 'instaface.handed-over';
 const nonceKey = 'instaface.nonce';
-/** It precedes the session and then the nonce, which clients of 0.7.0 ignore. In step 1, the nonce is empty. */
+/** It precedes the session and then the nonce. In step 1, the nonce is empty. */
 const mark = `#${key}=`;
 
 /** Whether this page is being replaced. Undefined until the first client has read the URL. */

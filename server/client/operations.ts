@@ -124,10 +124,3 @@ export function dataOf({ data, errors }: GraphResult): never {
   if (errors) throw new GraphError(errors, data);
   return data as never;
 }
-
-/**
- * @deprecated Use `isTransient`, which gives the same answer.
- * @example
- * if (errors.some(isTransient)) console.log('Try again in a moment.');
- */
-export const isPassing = (error: GraphResultError): boolean => isTransient(error);

@@ -11,7 +11,7 @@ import {
   isTypeDefinitionNode,
 } from 'graphql';
 import { Kind, specifiedDirectives, specifiedScalarTypes, validateSchema, coerceInputLiteral, visit } from 'graphql';
-import type { DirectiveNode, DocumentNode, GraphQLSchema, GraphQLType } from 'graphql';
+import type { DocumentNode, GraphQLSchema, GraphQLType } from 'graphql';
 import { suggestionList } from 'graphql/jsutils/suggestionList.js';
 import { KnownDirectivesRule } from 'graphql/validation/rules/KnownDirectivesRule.js';
 import { KnownTypeNamesRule } from 'graphql/validation/rules/KnownTypeNamesRule.js';
@@ -70,25 +70,19 @@ function adviceOnDirective(directive: string, { definitions }: DocumentNode): st
   return ` There are ${names.toSorted().join(', ')}.`;
 }
 
-/**
- * Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil.
- * Returns the schema without `@deprecated(reason: null)`, which graphql-js refuses.
- */
-export function checkedTypes(written: DocumentNode): DocumentNode {
+/** Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil. */
+export function checkTypes(typeDefs: DocumentNode): void {
   const errors = new SchemaErrors();
-  const typeDefs = visit(written, { Directive: (node) => (isIdleDeprecation(node) ? null : undefined) });
-  const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
-  const found = [...validateSchema(schema), ...wrongArguments(typeDefs, schema)];
-  for (const error of found)
-    if (!deprecatedInOneType.test(error.message)) errors.addError(error, adviceOnField(error, typeDefs));
+  try {
+    const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
+    for (const error of [...validateSchema(schema), ...wrongArguments(typeDefs, schema)])
+      errors.addError(error, adviceOnField(error, typeDefs));
+  } catch (error) {
+    // An argument of a standard directive is invalid, as in `@deprecated(reason: null)`.
+    if (!(error instanceof GraphQLError)) throw error;
+    errors.addError(error);
+  }
   errors.end();
-  return typeDefs;
-}
-
-const deprecatedInOneType = /^Interface field \S+ is not deprecated, so /;
-
-function isIdleDeprecation({ name, arguments: given = [] }: DirectiveNode): boolean {
-  return name.value === 'deprecated' && given.some(({ value }) => value.kind === Kind.NULL);
 }
 
 /** If a field has another type than in its interface, the nodes of the error are these two types. */

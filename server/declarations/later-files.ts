@@ -5,7 +5,7 @@ import { directiveOf, directiveText, isEntityType, namedType } from './type-node
 import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /**
- * Built-in files that were added later. For clients of 0.2.1: an app may already have declared the same names, and its schema must stay valid.
+ * Built-in files that were added later. An app may declare the same names, as the manual promises, and its stored types depend on that.
  * So the names of the app win. A file is left out if it adds a field or an association type that the app declares too. If only the name of
  * a type is taken, the built-in type gets this prefix: `InstafaceJob` instead of `Job`.
  */

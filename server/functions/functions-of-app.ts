@@ -277,7 +277,7 @@ export class FunctionsOfApp implements AppFunctions {
     return new FunctionTimeout(`the function ${name} ${late}${shared}`);
   }
 
-  /** For clients of 0.3.0: a mutation that may return null takes effect whatever its function returns. */
+  /** A mutation that may return null takes effect whatever its function returns. */
   #valueOf(name: string, json: string): Returned {
     try {
       this.#options.checkValue(name, json);

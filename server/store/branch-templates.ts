@@ -145,7 +145,11 @@ export function withoutIndexDives(kind: Engine['kind'], select: string): string 
 
 function compileCounts(db: Kysely<Tables>, flavour: Flavour) {
   const counts = db.selectFrom('association_count').where('type', '=', '');
-  const most = counts.select(columns({ n1: 'from_id' })).orderBy('count', 'desc').orderBy('from_id', 'asc').limit(1);
+  const most = counts
+    .select(columns({ n1: 'from_id' }))
+    .orderBy('count', 'desc')
+    .orderBy('from_id', 'asc')
+    .limit(1);
   const ofType = db.selectFrom('entity_type_count').where('type', '=', '');
   return {
     /** type, …from */

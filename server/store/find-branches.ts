@@ -30,7 +30,6 @@ export interface Search {
   readonly isNear: boolean;
   readonly hasParts?: boolean;
   readonly ofPosts?: boolean;
-  readonly isFormer?: boolean;
   readonly by?: number;
   /** The words of the type are in `counted_word`. */
   readonly isRanked: boolean;

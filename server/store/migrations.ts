@@ -16,8 +16,6 @@ export interface Migration {
   /** Recorded in the database, so it must never change. */
   readonly name: string;
   readonly tables: NamedTables;
-  /** Another migration replaces this one, which is kept up to date only in databases that have it. */
-  readonly isReplaced?: boolean;
   /** Called after each claim and each failed step: what `backfill` remembers of earlier steps may not be in the database. */
   readonly begin?: () => void;
   /** Statements for the next rows after a position (0: all), and the position that they reach; null: none are left. They can be repeated. */
@@ -93,7 +91,7 @@ export class Migrations {
       }
     };
     if (await isAllowed(() => createTables(db, flavour, { migration: addedTables.migration })))
-      for (const migration of await this.#wanted()) {
+      for (const migration of this.#all) {
         if (!(await isAllowed(() => this.#add(migration, index)))) continue;
         this.#added.add(migration.name);
         for (const table of Object.keys(migration.tables)) this.#tables.add(table);
@@ -156,12 +154,6 @@ export class Migrations {
   /** Another version, or another schema, may have more of them. Their rows must not look as if this node had kept them up to date. */
   #areKnown(): RawBuilder<unknown> {
     return sql`name in (${sql.join([...this.#added])})`;
-  }
-
-  async #wanted(): Promise<readonly Migration[]> {
-    const rows = await this.#engine.db.selectFrom('migration').select('name').execute();
-    const present = new Set(rows.map(({ name }) => name));
-    return this.#all.filter(({ name, isReplaced = false }) => !isReplaced || present.has(name));
   }
 
   async #add({ name, tables }: Migration, index: LogIndex): Promise<void> {

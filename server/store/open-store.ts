@@ -6,14 +6,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Engine } from './engine.ts';
 import { loadDriver, MysqlSession } from './mysql/mysql-session.ts';
 import { MysqlEngine } from './mysql/mysql-engine.ts';
-import {
-  formerSearchMigration,
-  indexMigration,
-  partsMigration,
-  searchMigration,
-  storedIndexes,
-  tagsMigration,
-} from './schema-indexes.ts';
+import { impliedMigrations, indexMigration, searchMigration, storedIndexes } from './schema-indexes.ts';
 import { Migrations, type Migration } from './migrations.ts';
 import { SqlGraphStore, type StoreDisk } from './sql-graph-store.ts';
 import { MemoryEngine, SqliteEngine } from './sqlite/sqlite-engine.ts';
@@ -43,14 +36,11 @@ export async function loadStore(url: string): Promise<void> {
 export function openStore(url: string, options: OpenStoreOptions): GraphStore {
   const engine = engineAt(url, options);
   const { indexes = [], searched = [], disk, log } = options;
-  const unranked = searched.filter(({ isRanked }) => isRanked !== true);
   const all = [
     ...(options.migrations ?? []),
     ...searched.map(searchMigration),
     ...storedIndexes(indexes).map(indexMigration),
-    ...searched.map(formerSearchMigration),
-    ...unranked.map(partsMigration),
-    ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
+    ...searched.flatMap(impliedMigrations),
   ];
   return new SqlGraphStore(engine, new Migrations(engine, all, log), { disk, indexes, searched });
 }

@@ -262,7 +262,7 @@ export interface ReadParts extends ReadTarget {
   readonly kind: Engine['kind'];
   readonly templates: BranchTemplates;
   readonly indexes: Pick<EntityIndexes, 'missing' | 'hasFewValues'>;
-  readonly search: Pick<EntitySearch, 'isComplete' | 'hasParts' | 'isRanked'>;
+  readonly search: Pick<EntitySearch, 'isComplete' | 'isRanked'>;
   /** For the queries whose words or conditions were counted. */
   readonly counts: ReadonlyMap<StoreQuery, RowCounts>;
   /** The lists that are read whole, in a branch that they share. */
@@ -396,9 +396,8 @@ class QueryBranches {
   }
 
   #wantFound(query: FindQuery | FindCountQuery | RankQuery): () => StoreResult {
-    const wanted = searchOf(query, this.#parts.search);
+    const search = searchOf(query, this.#parts.search);
     if (!this.#isSearchable(query.type)) return () => searchMissing;
-    const search = { ...wanted, hasParts: wanted.hasParts === true && this.#parts.search.hasParts(query.type) };
     const property = search.among && this.#parts.indexes.missing(search.among);
     if (property !== null) return () => ({ kind: 'index-missing', property });
     if (query.kind === 'rank') return this.#wantRanked(query, search);

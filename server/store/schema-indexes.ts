@@ -12,7 +12,7 @@ import { orderPrefix, valueOfEntity, type IndexedProperty } from '#server/graph/
 import { piecesOf } from '#server/graph/query/sorted-text.ts';
 import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { foldingVersion } from '#server/graph/query/fold-letters.ts';
-import { indexParts, indexWords, partSign, wordsVersion } from '#server/graph/query/search-words.ts';
+import { wordsVersion } from '#server/graph/query/search-words.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
 import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
@@ -170,7 +170,7 @@ export class EntitySearch {
   /** Whether the stored words of the entity are still right. Until they are built, they may be those of another schema. */
   keepsWords(update: EntityUpdate): boolean {
     const searched = this.#types.get(update.entity.type);
-    if (searched === undefined || !this.#migrations.isDone(presentSearchName(searched))) return false;
+    if (searched === undefined || !this.#migrations.isDone(searchName(searched))) return false;
     return !searched.properties.some((property) => hasChanged(update, property));
   }
 
@@ -187,17 +187,8 @@ export class EntitySearch {
 
   /** False while the words of entities that were there before are still written. */
   isComplete(type: string): boolean {
-    return this.#isDone(type, searchName) || this.#isDone(type, formerSearchName);
-  }
-
-  /** The same for the parts of compound words. */
-  hasParts(type: string): boolean {
-    return this.isRanked(type) ? this.isComplete(type) : this.#isDone(type, partsName);
-  }
-
-  #isDone(type: string, nameOf: (searched: SearchedType) => string): boolean {
     const searched = this.#types.get(type);
-    return searched !== undefined && this.#migrations.isDone(nameOf(searched));
+    return searched !== undefined && this.#migrations.isDone(searchName(searched));
   }
 }
 
@@ -348,16 +339,7 @@ async function edgesAfter(
 }
 
 /** The name of the migration. It changes with everything that determines the words, so that they are then written again. */
-function searchName(searched: SearchedType, version = wordsVersion): string {
-  return `words ${version} ${searchDigest(searched)}`;
-}
-
-const presentSearchName = oncePer((searched: SearchedType) => searchName(searched));
-
-/** For stored data of 0.5.0, which has only 500 words of an entity. */
-function formerSearchName(searched: SearchedType): string {
-  return searchName(searched, 2);
-}
+const searchName = oncePer((searched: SearchedType) => `words ${wordsVersion} ${searchDigest(searched)}`);
 
 function searchDigest({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
   const texts = properties.map((property) => {
@@ -372,51 +354,9 @@ function searchDigest({ type, properties, ofPosts = false, isRanked = false }: S
   return digestOf(text);
 }
 
-function partsName(searched: SearchedType): string {
-  return `parts ${searchDigest(searched)}`;
-}
-
 /** The words of an entity, and then their parts. */
 export function entityWords(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
   return wordsAndParts(searched, searchedTexts(searched, entity));
-}
-
-function wholeWords(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
-  return indexWords(searchedTexts(searched, entity), searched);
-}
-
-/** For stored data of 0.1.0: adds the parts of words, which that version did not index. */
-export function partsMigration(searched: SearchedType): Migration {
-  const { type } = searched;
-  return {
-    name: partsName(searched),
-    tables: {},
-    backfill: backfillTable({
-      table: 'entity_word',
-      type,
-      replaced: sql`word >= ${partSign} and word < ${`${partSign}\u{10ffff}`}`,
-      rowsOf: (entity) =>
-        indexParts(wholeWords(searched, entity), searched).map((word) => ({ type, word, id: entity.id })),
-    }),
-  };
-}
-
-/**
- * For stored data of 0.2.1: writes the mentions and hashtags of posts again, because that version took `@ada’s` for another person than `@ada`.
- */
-export function tagsMigration(searched: SearchedType): Migration {
-  const { type } = searched;
-  return {
-    name: `tags ${tagsVersion} ${searchDigest(searched)}`,
-    tables: {},
-    backfill: backfillTable({
-      table: 'entity_word',
-      type,
-      replaced: sql`(word >= ${'#'} and word < ${'$'} or word >= ${'@'} and word < ${'A'})`,
-      rowsOf: (entity) =>
-        wholeWords(searched, entity).flatMap((word) => (/^[#@]/.test(word) ? { type, word, id: entity.id } : [])),
-    }),
-  };
 }
 
 /** Writes the words of the entities that were there before the type was searched, or that were folded differently. */
@@ -438,9 +378,17 @@ export function searchMigration(searched: SearchedType): Migration {
   };
 }
 
-/** The words of 0.5.0 are searched while `searchMigration` adds those that they lack, entity by entity. */
-export function formerSearchMigration(searched: SearchedType): Migration {
-  return { ...searchMigration(searched), name: formerSearchName(searched), isReplaced: true };
+/**
+ * Nodes of 0.9.0 record the parts and tags of words under names of their own, and search without parts while they write
+ * them again. `searchMigration` has all these rows, so these migrations follow it and only keep the records current.
+ */
+export function impliedMigrations(searched: SearchedType): readonly Migration[] {
+  if (searched.isRanked === true) return [];
+  return ['parts', ...(searched.ofPosts ? [`tags ${tagsVersion}`] : [])].map((kind) => ({
+    name: `${kind} ${searchDigest(searched)}`,
+    tables: {},
+    backfill: () => Promise.resolve({ rows: [], position: null }),
+  }));
 }
 
 const entitiesPerStep = 500;

@@ -1,4 +1,4 @@
-// Goal: the indexes of texts that 0.4.0 has built are never read, and the words of 0.5.0 serve until the present ones are complete.
+// Goal: the indexes of texts that 0.4.0 has built are never read, nor are the words of 0.5.0.
 // Method: a migration that comes first keeps the others waiting.
 import { expect, it, onTestFinished } from 'vitest';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
@@ -7,7 +7,7 @@ import { formerTextForm, indexedProperties, sortForm } from '#server/graph/query
 import { textOrder } from '#server/graph/query/sorted-text.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { formerSearchMigration, indexMigration, searchMigration } from '#server/store/schema-indexes.ts';
+import { indexMigration, searchMigration } from '#server/store/schema-indexes.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -67,28 +67,23 @@ await describeEveryStore('the indexes of texts', (databases) => {
     let position: number | null = 1;
     const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
     const { ask } = await write(url, 3, ['Євген ٢٠٢٤'], { indexes, searched: [searched], migrations: [first] });
-    expect(await ask(inFormerOrder, { ...year, isFormer: true }, year, inOrder)).toEqual([null, null, null, null]);
+    expect(await ask(inFormerOrder, year, inOrder)).toEqual([null, null, null]);
     position = null;
     await waitFor('the rebuild', async () => !(await ask(year, inOrder)).includes(null));
-    expect(await ask(inFormerOrder, { ...year, isFormer: true }, year, inOrder)).toEqual([
-      null,
-      [1, 3],
-      [1, 3],
-      [3, 1],
-    ]);
+    expect(await ask(inFormerOrder, year, inOrder)).toEqual([null, [1, 3], [3, 1]]);
   });
 
-  it('of words of 0.5.0 serve during the rebuild, which adds the words that they lack', async () => {
+  it('of words of 0.5.0 are missing until they are rebuilt', async () => {
     const url = databases.freshUrl();
     const searched = { type, properties: [name] };
-    const migrations = [{ ...formerSearchMigration(searched), isReplaced: false }];
-    expect(migrations[0]?.name).toMatch(/^words 2 /);
+    const words = searchMigration(searched);
+    const migrations = [{ ...words, name: words.name.replace(/^words \d+/, 'words 2') }];
     await (await write(url, 1, ['Ada ٢٠٢٤'], { migrations })).store.close();
 
     let position: number | null = 1;
     const first: Migration = { name: 'first', tables: {}, backfill: () => Promise.resolve({ rows: [], position }) };
     const { ask } = await write(url, 2, ['Bob ٢٠٢٤'], { searched: [searched], migrations: [first] });
-    expect(await ask(year)).toEqual([[2]]);
+    expect(await ask(year)).toEqual([null]);
     position = null;
     await waitFor('the rebuild', async () => (await ask(year))[0]?.length === 2);
     expect(await ask(year)).toEqual([[1, 2]]);

@@ -81,9 +81,7 @@ function validate(kind: string, value: unknown): void {
 
 describe('the manifests for Kubernetes', () => {
   test('contain all kinds of objects that a cluster needs', () => {
-    expect(new Set(manifests.map(({ kind }) => kind))).toEqual(
-      new Set([...Object.keys(kinds), 'PodMonitor']),
-    );
+    expect(new Set(manifests.map(({ kind }) => kind))).toEqual(new Set([...Object.keys(kinds), 'PodMonitor']));
   });
 
   test.each(ofKubernetes)('$file: $kind is valid by the schema of Kubernetes', ({ kind, value }) => {

@@ -111,7 +111,8 @@ test('the mutation refuses rows that no backup of the cluster has', async () => 
   const entity = { id: 4_096, type: 'User', properties: { handle: 'ada', name: 'Ada' }, createdAt: 1, updatedAt: 1 };
   const send = (rows: string) =>
     graph.mutate('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', { rows });
-  const rowsWith = (change: object) => JSON.stringify({ entities: [{ ...entity, ...change }], associations: [] });
+  const none = { entities: [], associations: [], needs: [], needed: [] };
+  const rowsWith = (change: object) => JSON.stringify({ ...none, entities: [{ ...entity, needs: [], ...change }] });
   const changes = [
     { id: 0 },
     { id: 2 ** 40 },
@@ -120,7 +121,7 @@ test('the mutation refuses rows that no backup of the cluster has', async () => 
     { properties: { '__tally x': 1 } },
   ];
   const edge = JSON.stringify({
-    entities: [],
+    ...none,
     associations: [{ from: 4_096, type: 'none', to: 4_097, time: 1, properties: {} }],
   });
   for (const rows of ['', 'null', edge, ...changes.map(rowsWith)])

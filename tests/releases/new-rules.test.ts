@@ -1,13 +1,11 @@
-// Goal: a node of 0.5.0 never takes a later form of rule for a wider one. Method: its original program reads each form.
-// Then the former release leads a cluster in which a node of this version has other rules, and follows that node.
+// Goal: a node applies its own rules beside nodes of the former release. Method: that release leads a cluster in which a
+// node of this version has other rules, and then follows that node.
 import { writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
@@ -15,60 +13,26 @@ import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const schemaWith = ({ ofClub = '', ofSeats = '', ofSeat = '', more = '' }) => `extend schema @strict
+const schemaWith = (ofClub: string) => `extend schema @strict
   enum Rank { ADMIN MEMBER }
   type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) { handle: String! }
   type Club @entity(key: "name") ${ofClub} {
     name: String! @search
     owner: Person @association(type: "ownedby", inverse: "owns")
-    seats: [Seat!]! @association(type: "has", inverse: "in") ${ofSeats}
+    seats: [Seat!]! @association(type: "has", inverse: "in")
   }
-  type Seat @entity @unique(fields: ["club", "person"]) ${ofSeat} {
+  type Seat @entity @unique(fields: ["club", "person"]) {
     rank: Rank! @index
     club: Club! @association(type: "in", inverse: "has", onDelete: CASCADE)
     person: Person! @association(type: "heldby", inverse: "holds", onDelete: CASCADE)
-  }
-  ${more}`;
+  }`;
 
 const forAdmins = '@access(read: ["seats(rank: ADMIN).person"])';
-const aboutCaller = [
-  '{ owner: { id: { isMe: true } } }',
-  '{ owner: { id: { isMe: false } } }',
-  '{ not: { owner: { id: { isMe: true } } } }',
-  '{ seats: { some: { rank: { eq: ADMIN }, person: { id: { isMe: true } } } } }',
-];
-const newForms = [
-  ...['@access', '@deny'].flatMap((rule) => [
-    ...aboutCaller.map((where) => ({ ofClub: `${rule}(read: ["everybody"], where: ${where})` })),
-    ...['signedIn', 'seats(rank: ADMIN).person'].map((path) => ({ ofClub: `${rule}(read: ["${path}"])` })),
-    { ofSeats: `${rule}(add: ["everybody"], where: ${aboutCaller[0]})` },
-    { more: `extend type Mutation { close: Club @visitors ${rule}(call: ["signedIn"]) }` },
-  ]),
-  { more: 'extend type Mutation { close: Club @access(call: []) }' },
-  { ofClub: '@deny(read: ["seats.person"])' },
-  { ofClub: '@access(read: ["mayRead(seats(rank: ADMIN))"])', ofSeat: '@access(read: ["person"])' },
-  { ofClub: '@access(read: ["mayRead(seats)"])', ofSeat: '@access(read: ["person"]) @deny(read: ["club.owner"])' },
-  { ofClub: '@access(read: ["mayRead(seats)"])', ofSeat: '@access(read: ["person"], where: { rank: { eq: ADMIN } })' },
-];
-
-test('0.5.0 refuses a schema with any later form of rule', () => {
-  const formerForm = { ofClub: '@access(read: ["seats.person"])', more: 'extend type Mutation { close: Club }' };
-  const { folder } = unpackProgram(readFixture('strict').program);
-  const former: { readDeclarations: typeof readDeclarations } = createRequire(import.meta.url)(
-    join(folder, 'server/declarations/read-declarations.ts'),
-  );
-  expect(() => former.readDeclarations({ text: schemaWith(formerForm), functions: true })).not.toThrow();
-  for (const form of newForms) {
-    const options = { text: schemaWith(form), functions: true };
-    expect(() => readDeclarations(options), JSON.stringify(form)).not.toThrow();
-    expect(() => former.readDeclarations(options), JSON.stringify(form)).toThrow(/:\d+: /);
-  }
-}, 120_000);
 
 test('beside nodes of the former release with other rules, a node reads by its new ones, and both understand orders and upserts', async () => {
   const settingsWith = (ofClub: string) => {
     const file = join(testFolder(), 'instaface.graphql');
-    writeFileSync(file, schemaWith({ ofClub }));
+    writeFileSync(file, schemaWith(ofClub));
     return { INSTAFACE_SCHEMA: file, INSTAFACE_SOCIAL: '0', ...sqlOnly };
   };
   const { program } = unpackProgram(readFixture(formerRelease).program);

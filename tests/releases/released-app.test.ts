@@ -279,8 +279,14 @@ test.each([
   expect(JSON.parse(text)).toMatchObject({ errors: rights.map((right) => expect.stringContaining(right)) });
 });
 
-test('the export of 0.9.0 is imported with its files, texts and jobs', async () => {
-  const fixture = readFixture('rights');
+test.each([
+  ['0.4.0', 'pictures', 707, 36],
+  ['0.5.0', 'strict', 712, 63],
+  ['0.6.0', 'files', 721, 45],
+  ['0.8.0', 'jobs', 692, 97],
+  ['0.9.0', 'rights', 693, 101],
+] as const)('the export of %s is imported with its files, texts and jobs', async (_, name, entities, associations) => {
+  const fixture = readFixture(name);
   const cluster = await startSteadyCluster({ nodes: 1, env: envOf(fixture) });
   onTestFinished(() => cluster.stop());
   const { url, options } = await cluster.leader();
@@ -290,14 +296,15 @@ test('the export of 0.9.0 is imported with its files, texts and jobs', async () 
   vi.stubEnv('INSTAFACE_TOKEN', token);
   onTestFinished(() => void vi.unstubAllEnvs());
   const summary = await importGraph({ urls: [url], file, onProgress: () => {} });
-  expect(summary).toMatchObject({ entities: 693, associations: 101 });
-  type Answer = { readonly binder: { readonly papers: readonly string[] }; readonly gallery: { poster: string } };
-  const query = `{ album(title: "Coast") { rating } essay(title: "Open") { body }
-    binder(name: "Trip") { papers } gallery(name: "Hall") { poster } }`;
-  const answer = await askUntilAnswered<Answer>(url, query, {}, bearing(token));
+  expect(summary).toMatchObject({ entities, associations });
+  const read = <Data>(query: string) => askUntilAnswered<Data>(url, query, {}, bearing(token));
+  const query = '{ album(title: "Coast") { rating } essay(title: "Open") { body } gallery(name: "Hall") { poster } }';
+  const answer = await read<{ gallery: { poster: string } }>(query);
   expect(answer).toMatchObject({ album: { rating: 3.5 }, essay: { body: longText } });
-  expect(await (await fetch(`${url}/${answer.binder.papers[0]}`)).text()).toBe(await paper.text());
   const poster = await (await fetch(`${url}/${answer.gallery.poster}`)).bytes();
   expect((await sharp(poster).metadata()).width).toBe(sides.poster);
-  expect(await readReminders(url, bearing(token))).toEqual(reminders);
-}, 120_000);
+  if (name === 'pictures' || name === 'strict') return;
+  const { binder } = await read<{ binder: { papers: readonly string[] } }>('{ binder(name: "Trip") { papers } }');
+  expect(await (await fetch(`${url}/${binder.papers[0]}`)).text()).toBe(await paper.text());
+  if (name !== 'files') expect(await readReminders(url, bearing(token))).toEqual(reminders);
+});

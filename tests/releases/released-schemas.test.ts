@@ -3,10 +3,18 @@ import { expect, test } from 'vitest';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { appWith } from '#tests/functions/app-with-functions.ts';
 
-test('a deprecation without effect does not stop an app', async () => {
+test.each([
+  ['name: String @deprecated', /^schema:2: Interface field Named.name is not deprecated/],
+  ['name: String @deprecated(reason: null)', /^schema:2: .*reason/],
+])('the deprecation in `%s` is refused with its line', (field, message) => {
+  const text = `interface Named { name: String }
+    type Note implements Named @entity { ${field} }`;
+  expect(() => readDeclarations({ text })).toThrow(message);
+});
+
+test('a function gets the defaults of its arguments', async () => {
   const schema = `
-    interface Named { name: String }
-    type Note implements Named @entity { name: String @deprecated, text: String @deprecated(reason: null) }
+    type Note @entity { text: String }
     enum Mood { GLAD SAD }
     input Asked { times: Int = 2 }
     extend type Mutation { echo(other: Mood = SAD, asked: Asked = {}, at: DateTime = "2020-01-01T00:00:00Z"): JSON }`;
@@ -14,11 +22,6 @@ test('a deprecation without effect does not stop an app', async () => {
   expect(await graph.mutate('mutation { echo }')).toEqual({
     echo: { other: 'SAD', asked: { times: 2 }, at: '2020-01-01T00:00:00.000Z' },
   });
-  const { __type } = await graph.query<{ __type: { fields: unknown[] } }>(
-    '{ __type(name: "Note") { fields { name } } }',
-  );
-  expect(__type.fields).toContainEqual({ name: 'text' });
-  expect(__type.fields).not.toContainEqual({ name: 'name' });
 });
 
 test('a default of the wrong type is refused with its line', () => {

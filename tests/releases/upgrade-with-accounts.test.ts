@@ -8,9 +8,14 @@ import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { Authenticator } from '#server/modules/accounts/testing/authenticator.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
-import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
+import {
+  ask,
+  askForData,
+  startSteadyCluster,
+  type StartClusterOptions,
+} from '#tests/support/cluster/cluster-process.ts';
 import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
-import { formerRelease, readFixture, type FixtureName } from '#tests/support/stored-data/data-fixture.ts';
+import { fixturesFolder, formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { bearing, signIn } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -87,15 +92,13 @@ async function useResetLinkTwice(
   return [await use(), await use()];
 }
 
-/** Starts the program of a release on its data, with a provider and a person who has connected it. */
-async function startReleased(name: FixtureName) {
-  const fixture = readFixture(name);
-  const old = unpackProgram(fixture.program);
-  const { openId, register, visit } = await serveProvider();
+/** Starts nodes with a provider, which listens at `port` if that is given. */
+async function startWithProvider(options: StartClusterOptions, port = 0) {
+  const { openId, register, visit } = await serveProvider({ port });
   const secretFile = join(testFolder(), 'secret');
   writeFileSync(secretFile, openId.secret);
   const env = {
-    ...(name === formerRelease ? fixture.env : fixture.releasedEnv),
+    ...options.env,
     INSTAFACE_ACCOUNTS: '1',
     INSTAFACE_OIDC_ISSUER: openId.issuer,
     INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
@@ -105,9 +108,7 @@ async function startReleased(name: FixtureName) {
   const say = (line: string): void => {
     if (line.includes('@example.org')) lines.push(line);
   };
-  const cluster = new RollingCluster(
-    await startSteadyCluster({ data: fixture.data, program: old.program, env, overrides: () => ({ say }) }),
-  );
+  const cluster = new RollingCluster(await startSteadyCluster({ ...options, env, overrides: () => ({ say }) }));
   onTestFinished(() => cluster.stop());
   const [first = '', , last = ''] = cluster.urls;
   const operator = await operatorToken(cluster.node('n1').options.secret);
@@ -117,9 +118,11 @@ async function startReleased(name: FixtureName) {
     const { it } = await askForData<{ it: { url: string; attempt: string } }>(last, query, {}, bearing(token));
     return `attempt: "${it.attempt}", answer: "${await visit(it.url)}"`;
   };
-  const older = await joinWithEmail(last, 'older', 'shared@example.org', lines);
-  const added = `mutation { addOpenId(${await visitProvider(`password: "${password}"`, older.token)}) }`;
-  expect([older.outcome, await codeOf(last, added, older.token)]).toEqual(['done', 'done']);
+  const joinOlder = async (): Promise<void> => {
+    const older = await joinWithEmail(last, 'older', 'shared@example.org', lines);
+    const added = `mutation { addOpenId(${await visitProvider(`password: "${password}"`, older.token)}) }`;
+    expect([older.outcome, await codeOf(last, added, older.token)]).toEqual(['done', 'done']);
+  };
 
   const untilHolder = (email: string, holder: string) => {
     const query = `query @read(consistency: LINEARIZABLE) { it: accountWithEmail(email: "${email}") { name } }`;
@@ -130,29 +133,31 @@ async function startReleased(name: FixtureName) {
   const expectOlderToSignIn = async (): Promise<void> => {
     await untilHolder('SHARED@example.org', 'older');
     const byEmail = await begin(last, `signIn(name: "shared@example.org", password: "${password}")`);
-    const byProvider = await begin(last, `signInWithOpenId(${await visitProvider('', older.token)})`);
+    const byProvider = await begin(last, `signInWithOpenId(${await visitProvider('', byEmail.token)})`);
     expect(byProvider.person).toEqual(byEmail.person);
-    expect(await askForData(last, '{ myOpenIdProviders }', {}, bearing(older.token))).toEqual({
+    expect(await askForData(last, '{ myOpenIdProviders }', {}, bearing(byEmail.token))).toEqual({
       myOpenIdProviders: [new URL(openId.issuer).host],
     });
     expect((await joinWithEmail(last, 'third', 'shared@example.org', lines)).outcome).toBe('CONFLICT');
   };
-  return { cluster, first, last, lines, operator, untilHolder, expectOlderToSignIn };
+  return { cluster, first, last, lines, operator, joinOlder, untilHolder, expectOlderToSignIn };
 }
 
 test('accounts of 0.5.0 keep an email address that they share, which leads to the oldest', async () => {
-  const { cluster, last, lines, expectOlderToSignIn } = await startReleased('strict');
-  const newer = await joinWithEmail(last, 'newer', 'Shared@example.org', lines);
-  expect(newer.outcome).toBe('done');
-  const { env } = readFixture('strict');
-  await cluster.replaceAll((options) => ({ ...options, program: ownProgram, env: { ...options.env, ...env } }));
+  // `older` has connected a provider at this port, which neither `freePorts` nor the system gives out. `newer` has
+  // confirmed `Shared@example.org` afterwards.
+  const data = join(fixturesFolder, 'strict', 'shared-email', 'data');
+  const { last, lines, expectOlderToSignIn } = await startWithProvider({ data }, 31_050);
   await expectOlderToSignIn();
+  const newer = await begin(last, `signIn(name: "newer", password: "${password}")`);
   expect(await useResetLinkTwice(last, 'newer', newer.token, lines)).toEqual(['done', 'BAD_INPUT']);
 });
 
 test('accounts go on while the nodes of the former release are replaced', { timeout: 480_000 }, async () => {
-  const { cluster, first, last, lines, operator, untilHolder, expectOlderToSignIn } =
-    await startReleased(formerRelease);
+  const { data, env, program } = readFixture(formerRelease);
+  const { cluster, first, last, lines, operator, joinOlder, untilHolder, expectOlderToSignIn } =
+    await startWithProvider({ data, env, program: unpackProgram(program).program });
+  await joinOlder();
   const lead = async (id: string): Promise<void> => {
     const leads = async (): Promise<boolean> => {
       const leader = await cluster.leader();

@@ -1,14 +1,13 @@
 // Goal: where names are email addresses, the accounts of earlier releases are safe and can be used during an upgrade.
-// Method: 0.6.0 stores them, since it took any name. The former release goes on, and its nodes are replaced one by one.
-import { writeFileSync } from 'node:fs';
+// Method: 0.6.0 has stored them, since it took any name, and has moved Ada from her desk's address to her own. The former
+// release goes on, and its nodes are replaced one by one.
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { ask, askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
-import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
+import { fixturesFolder, formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -17,19 +16,15 @@ const password = 'password: "seven herons at dusk"';
 const signIn = (name: string) => `signIn(name: "${name}", ${password}) { name }`;
 
 test('a former mailbox stays closed, and first links work at both releases', { timeout: 480_000 }, async () => {
-  const schema = join(testFolder(), 'instaface.graphql');
-  writeFileSync(
-    schema,
-    'extend schema @strict type Person @entity @access(read: ["self"], write: ["self"]) { email: String! @unique @subject }',
-  );
+  const folder = join(fixturesFolder, 'files', 'emails');
+  const [schema, data] = [join(folder, 'instaface.graphql'), join(folder, 'data')];
   const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_SOCIAL: '0', INSTAFACE_SCHEMA: schema };
   const { program } = unpackProgram(readFixture(formerRelease).program);
-  const { program: oldest } = unpackProgram(readFixture('files').program);
   const links: string[] = [];
   const say = (line: string): void => {
     if (line.startsWith('Link for')) links.push(line);
   };
-  const cluster = new RollingCluster(await startSteadyCluster({ program: oldest, env, overrides: () => ({ say }) }));
+  const cluster = new RollingCluster(await startSteadyCluster({ data, program, env, overrides: () => ({ say }) }));
   onTestFinished(() => cluster.stop());
   const [first = '', , last = ''] = cluster.urls;
   const operator = bearing(await operatorToken(cluster.node('n1').options.secret));
@@ -73,21 +68,19 @@ test('a former mailbox stays closed, and first links work at both releases', { t
     }
   };
 
-  for (const email of ['desk@firm.example', 'jo@bücher.example', 'al@xn--bcher-kva.example', 'bo@a..example'])
-    await signUp(email, last, last);
-  await outcome(last, 'requestPasswordReset(name: "desk@firm.example")');
+  await outcome(last, 'requestPasswordReset(name: "post@firm.example")');
   const reset = `resetPassword(${await mailedCode()}, ${password}) { name }`;
-  const query = '{ person(email: "desk@firm.example") { id } }';
+  const query = '{ person(email: "post@firm.example") { id } }';
   const { person } = await askForData<{ person: { id: string } }>(last, query, {}, operator);
-  const move = `updatePerson(input: { id: "${person.id}", email: "ada@home.example" }) { __typename }`;
+  const move = `updatePerson(input: { id: "${person.id}", email: "eve@home.example" }) { __typename }`;
   expect(await outcome(last, move, operator)).toBe('done');
 
-  await cluster.replaceAll((options) => ({ ...options, program }));
   await cluster.replaceEach(
     (options) => ({ ...options, program: ownProgram, env: { ...options.env, INSTAFACE_SIGN_IN_BY_LINK: 'all' } }),
     async ({ options: { id } }) => {
       expect(await outcome(first, reset)).toBe('BAD_INPUT');
-      expect(await outcome(first, signIn('desk@firm.example'))).toBe('UNAUTHENTICATED');
+      for (const name of ['desk@firm.example', 'post@firm.example'])
+        expect(await outcome(first, signIn(name))).toBe('UNAUTHENTICATED');
       for (const name of ['ada@home.example', 'jo@xn--bcher-kva.example ', 'AL@bücher.example', 'bo@a..example'])
         expect(await outcome(first, signIn(name)), name).toBe('done');
       await signUp(`${id}@first.example`, first, last);

@@ -13,7 +13,7 @@ const nothing: FillRequest = {
   client: 'ada',
   waitMs: 5,
 };
-const words = { type: 'User', text: 'ada', isNear: false, isFormer: false };
+const words = { type: 'User', text: 'ada', isNear: false };
 const where = [{ kind: 'ids', ids: [7 as EntityId] }] as const;
 
 test.each<StoreQuery>([

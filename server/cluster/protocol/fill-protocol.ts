@@ -41,7 +41,7 @@ const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string, i
 const isDirection = { isDescending: is.flag, isMissingGreatest: is.optional(is.flag) };
 export const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), ...isDirection });
 
-const isText = { type: is.string, text: is.string, isFormer: is.optional(is.flag) };
+const isText = { type: is.string, text: is.string };
 const isSearch = { ...isText, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
 const isFind = { ...isSearch, isNear: is.flag, hasParts: is.optional(is.flag), by: is.optional(is.count) };
 const isAsked = { type: is.string, within: isWithin, where: isWhere, ruleConditions: is.optional(is.count) };

@@ -20,7 +20,6 @@ const isCondition: is.Check<Condition> = is.variants('kind', {
     text: is.string,
     isRanked: is.flag,
     ofPosts: is.optional(is.flag),
-    isFormer: is.optional(is.flag),
   },
   any: { of: is.listOf(isWhere) },
   not: { where: isWhere },

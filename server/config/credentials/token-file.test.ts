@@ -66,8 +66,8 @@ test('a # within a token belongs to it, and the part before it is no token', () 
   const rolesOf = (text: string): readonly (readonly [string, string])[] => [...(read(text).tokenRoles ?? [])];
   expect(rolesOf(`write ${whole}`)).toEqual([[digestOf(whole), 'write']]);
   expect(rolesOf(`read short#${secret}`)).toEqual([[digestOf(`short#${secret}`), 'read']]);
-  expect(rolesOf(`read ${secret}#for the shop`)).toEqual([[digestOf(secret), 'read']]);
-  expect([...(read(`read ${secret} app#1`).tokenNames?.values() ?? [])]).toEqual(['app']);
+  expect(() => read(`\nread ${secret}#for the shop`)).toThrow(/tokens\D+2\D.*more than three words/);
+  expect(() => read(`read ${secret} app#1`)).toThrow(/tokens\D+1\D.*not the name of a client/);
 });
 
 test.each(['"', "'"])('quotation marks %s around a token are not a part of it', (mark) => {

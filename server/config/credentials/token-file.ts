@@ -29,11 +29,8 @@ export function readTokens(source: ConfigSource): Pick<Config, 'tokenRoles' | 't
 export function readOperatorToken(source: ConfigSource): string | null {
   const file = source.text('tokenFile');
   const text = (file && source.fileText(file, { isAscii: true })) ?? '';
-  for (const found of text
-    .split(/[\r\n]/)
-    .flatMap(formsOf)
-    .map(tokenIn))
-    if (typeof found === 'object' && found.role === 'operate') return found.token;
+  for (const found of text.split(/[\r\n]/).map(tokenIn))
+    if (typeof found === 'object' && found?.role === 'operate') return found.token;
   return null;
 }
 
@@ -51,12 +48,9 @@ function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'token
   const refuse = (reason: string, location: TextLocation | null = null): void =>
     source.refuseFile(file, new TextFileError(file.text, reason, location), allowed);
   for (const [nth, line] of text.split(/\r\n|\n|\r/).entries()) {
-    const forms = formsOf(line).map(tokenIn);
-    const found = forms.find((form) => typeof form === 'object');
-    if (found === undefined) {
-      if (typeof forms[0] === 'string') refuse(forms[0], { line: nth + 1 });
-      continue;
-    }
+    const found = tokenIn(line);
+    if (typeof found === 'string') refuse(found, { line: nth + 1 });
+    if (typeof found === 'string' || found === null) continue;
     const { role, token, name } = found;
     const digest = createHash('sha256').update(token).digest('hex');
     if ((tokens.get(digest) ?? role) !== role)
@@ -70,17 +64,15 @@ function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'token
 }
 
 /**
- * The line without its comment, which begins with a `#` after a space: within a token, `#` is a part of it.
- * For stored data of 0.1.0: the second form is the line up to any `#`, since its files may have a comment right after the last word.
+ * The token of a line, or null if it has only a comment. That begins with a `#` after a space: within a token, `#` is a
+ * part of it. Returns the error as a string if the line is invalid. It does not quote the line, because any part of it may be a secret.
  */
-function formsOf(line: string): readonly string[] {
-  const forms = [line.replace(/(?<!\S)#.*/, ''), line.replace(/#.*/, '')].map((form) => form.trim());
-  return [...new Set(forms)].filter((form) => form !== '');
-}
-
-/** Returns the error as a string if the line is invalid. It does not quote the line, because any part of it may be a secret. */
 function tokenIn(line: string) {
-  const [roleName, written, name, ...more] = line.split(/\s+/);
+  const [roleName, written, name, ...more] = line
+    .replace(/(?<!\S)#.*/, '')
+    .trim()
+    .split(/\s+/);
+  if (roleName === '') return null;
   const role = clientRoles.find((each) => each === roleName);
   if (role === undefined) return 'the first word is no role';
   if (written === undefined) return 'there is no token after the role';

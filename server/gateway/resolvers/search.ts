@@ -4,8 +4,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { decodeRankCursor, encodeRankCursor, otherCursor, type RankPosition } from '#server/graph/query/relevance.ts';
-import { nearWords } from '#server/graph/query/near-words.ts';
-import { isQueryCut, partBeginning, partSign, queryWords } from '#server/graph/query/search-words.ts';
+import { isQueryCut, partBeginning, queryWords } from '#server/graph/query/search-words.ts';
 import type { Filterable, OrderBy } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
@@ -39,7 +38,6 @@ interface Sought {
   readonly where: Conditions;
   readonly asked: Filterable | null;
   readonly ofPosts?: boolean;
-  readonly isFormer?: boolean;
 }
 
 interface WantedPage extends Sought {
@@ -102,17 +100,7 @@ type ReadPage = (length: number) => MaybePromise<FoundPage>;
 
 function byWords(context: OperationContext, sought: Sought, cursor: string | null): ReadPage {
   const after = cursor === null ? null : decodeFindCursor(cursor);
-  // For clients of 0.4.0: a search goes on by the words with which it began.
-  const isFormer = after !== null && !isAtWord(after, sought) && isAtWord(after, { ...sought, isFormer: true });
-  return (length) => findPage(context, { ...sought, isFormer, after, length });
-}
-
-/** Whether the search reads the index at this position. */
-function isAtWord({ stage, by, word }: FindPosition, sought: Sought): boolean {
-  const asked = queryWords(sought.text, sought)[by];
-  if (asked === undefined) return false;
-  if (stage === 'near') return nearWords(asked).includes(word);
-  return word.startsWith(stage === 'parts' ? partSign + asked.text : asked.text);
+  return (length) => findPage(context, { ...sought, after, length });
 }
 
 /** Relevance orders the stages `words` and `beginnings`. The other stages follow as in every search. */
@@ -224,10 +212,10 @@ type Asked =
 /** Fails with DATABASE_BEHIND while the words of some entities are not in the index. */
 function askIndex(
   context: OperationContext,
-  { type, text, where, asked, isFormer = false, ofPosts = false }: Sought,
+  { type, text, where, asked, ofPosts = false }: Sought,
   query: Asked,
 ): MaybePromise<StoreResult> {
-  const words = { ...query, type, text, isFormer, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
+  const words = { ...query, type, text, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
   const queryOf = (own: Conditions): StoreQuery => (own.length === 0 ? words : { ...words, where: own });
   const found = andThen(conditionsForReader(context, where), (own) => context.reader.query(queryOf(own)));
   return andThen(found, (result) => {

@@ -1,6 +1,6 @@
 /**
  * Says which operation of a command has caused an error. Programs read `details.position`. People read a prefix of the message:
- * `operations[3].properties.age …`, `operations[3]: …` or `operation 3 …`. For clients of 0.3.0: their import reads the prefix too, so its forms must stay.
+ * `operations[3].properties.age …`, `operations[3]: …` or `operation 3 …`. The manual shows these forms, so they must stay.
  */
 import { GraphError } from '../errors.ts';
 
@@ -49,7 +49,7 @@ export function errorOfBatch(error: unknown, clientPosition: (position: number) 
 
 function failedPosition({ details: { position }, message }: GraphError): number | null {
   if (typeof position === 'number') return position;
-  // For stored data of 0.3.0, and its leaders: their refusals have only the prefix.
+  // For stored data of 0.3.0: its recorded refusals have only the prefix.
   const [, digits] = /^(?:operations\[|operation )(\d+)/.exec(message) ?? [];
   return digits === undefined ? null : Number(digits);
 }

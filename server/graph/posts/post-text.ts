@@ -1,6 +1,7 @@
 /**
  * Finds the URLs, mentions and hashtags in a text. The page links them, and the search finds posts by their mentions and hashtags,
- * so both use this file. If it finds other tags in any text, `tagsVersion` must be raised: the stored tags are then written again.
+ * so both use this file. If it finds other tags in any text, raise `tagsVersion` and `wordsVersion`: the stored
+ * tags are then written again.
  */
 export const tagsVersion = 1;
 

@@ -11,7 +11,7 @@ export interface AskedWord extends QueryWord {
 
 type Position = Omit<FindPosition, 'id'>;
 
-type Search = Pick<FindQuery, 'text' | 'isNear' | 'ofPosts' | 'isFormer'>;
+type Search = Pick<FindQuery, 'text' | 'isNear' | 'ofPosts'>;
 
 /** `near` may leave out the words that no entity has. */
 export function askedWords(

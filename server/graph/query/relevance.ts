@@ -14,8 +14,6 @@ export interface RankQuery {
   readonly type: EntityType;
   readonly text: string;
   readonly ofPosts?: boolean;
-  /** See `QueryOptions`. */
-  readonly isFormer?: boolean;
   readonly where?: Conditions;
   /** Exclusive. */
   readonly after: RankPosition | null;

@@ -209,15 +209,14 @@ test.each([
   expect(asked.length > 0 && asked.every((each) => words.some((word) => word.startsWith(each.text)))).toBe(isFound);
 });
 
-test('a text finds itself, also by the words that 0.4.0 asks for', async () => {
+test('a text finds itself', async () => {
   const unit = fc.constantFrom(...'c é + ++ # .net 7 ال و كتاب ـ ٢ ۀ ה שלום " ’ ü ปี ๒ 山'.split(' '), ' ');
   await fc.assert(
-    fc.property(fc.string({ unit }), fc.boolean(), (text, isFormer) => {
+    fc.property(fc.string({ unit }), (text) => {
       const counted = new WordCounts({});
       counted.add(text);
       for (const words of [indexWords([text]), [...counted.counts.keys()]])
-        for (const asked of queryWords(text, { isFormer }))
-          expect(words.some((word) => word.startsWith(asked.text))).toBe(true);
+        for (const asked of queryWords(text)) expect(words.some((word) => word.startsWith(asked.text))).toBe(true);
     }),
   );
 });

@@ -56,11 +56,6 @@ export interface WordOptions {
   readonly ofPosts?: boolean | undefined;
 }
 
-export interface QueryOptions extends WordOptions {
-  /** For clients of 0.4.0: the text is split into the words of that release. */
-  readonly isFormer?: boolean;
-}
-
 /** The words in the index for these texts. A query finds them by their beginnings. The size of an entity bounds them. */
 export function indexWords(texts: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
   const text = texts.join('\n');
@@ -82,7 +77,7 @@ function writtenWords(tags: readonly string[], spellings: readonly (string | nul
 
 /**
  * The other forms of the words of a folded text: with plain letters and digits, and without prefixes. The words stay in
- * the index beside them, so it also answers the queries of 0.4.0.
+ * the index beside them.
  */
 function variantsOf(words: readonly string[], folded: string): readonly string[] {
   if (ascii.test(folded)) return [];
@@ -157,7 +152,7 @@ export function partBeginning({ text, isUnspaced: isPart }: QueryWord): string |
 }
 
 /** The words that count, the longest first. */
-export function queryWords(text: string, options: QueryOptions = {}): readonly QueryWord[] {
+export function queryWords(text: string, options: WordOptions = {}): readonly QueryWord[] {
   let letters = 0;
   return allQueryWords(text, options)
     .slice(0, queryWordsMax)
@@ -168,26 +163,26 @@ export function queryWords(text: string, options: QueryOptions = {}): readonly Q
 }
 
 /** Whether a search ignores a part of this text, and so may find too much. */
-export function isQueryCut(text: string, options: QueryOptions): boolean {
+export function isQueryCut(text: string, options: WordOptions): boolean {
   if (text.length <= queryWordsMax) return false;
   return text.length > queryCharactersMax || allQueryWords(text, options).length > queryWordsMax;
 }
 
 /** Each stage of a search asks for its words again, so the last ones are kept. */
-let lastQuery: QueryOptions & { readonly text: string; readonly words: readonly QueryWord[] } = { text: '', words: [] };
+let lastQuery: WordOptions & { readonly text: string; readonly words: readonly QueryWord[] } = { text: '', words: [] };
 
-function allQueryWords(text: string, { ofPosts = false, isFormer = false }: QueryOptions): readonly QueryWord[] {
-  if (lastQuery.text !== text || lastQuery.ofPosts !== ofPosts || lastQuery.isFormer !== isFormer)
-    lastQuery = { text, ofPosts, isFormer, words: splitQuery(text, { ofPosts, isFormer }) };
+function allQueryWords(text: string, { ofPosts = false }: WordOptions): readonly QueryWord[] {
+  if (lastQuery.text !== text || lastQuery.ofPosts !== ofPosts)
+    lastQuery = { text, ofPosts, words: splitQuery(text, { ofPosts }) };
   return lastQuery.words;
 }
 
-function splitQuery(text: string, { ofPosts = false, isFormer = false }: QueryOptions): readonly QueryWord[] {
+function splitQuery(text: string, { ofPosts = false }: WordOptions): readonly QueryWord[] {
   const whole = text.slice(0, queryCharactersMax);
   const tags = ofPosts ? tagsIn(whole) : [];
   const asked = tags.length === 0 ? whole : withoutTags(whole);
-  const plain = (each: string): string => (isFormer ? each : shortened(foldSearchVariants(each)));
-  const split = (folded: string) => wordsIn(isFormer ? folded : withoutSignedNames(folded), { isJoined: false });
+  const plain = (each: string): string => shortened(foldSearchVariants(each));
+  const split = (folded: string) => wordsIn(withoutSignedNames(folded), { isJoined: false });
   const folded = foldLetters(asked);
   const others = split(foldOtherSpelling(asked) ?? '');
   const words = split(folded).flatMap((each, position): readonly QueryWord[] => {
@@ -196,11 +191,11 @@ function splitQuery(text: string, { ofPosts = false, isFormer = false }: QueryOp
     const text = plain(shortened(joined(each)));
     if (text === '') return [];
     const spelled = plain(shortened(joined(others[position] ?? each)));
-    const other = isFormer ? spelled : withoutArticle(spelled);
+    const other = withoutArticle(spelled);
     return [{ text, otherSpelling: other === text ? null : other, isUnspaced: false }];
   });
   // As in a script without spaces, tags and names such as C++ are found neither as parts nor with a typing error.
-  const signed = [...tags.map(tagWord), ...(isFormer ? [] : signedNamesIn(folded))].map((each) => ({
+  const signed = [...tags.map(tagWord), ...signedNamesIn(folded)].map((each) => ({
     text: plain(each),
     otherSpelling: null,
     isUnspaced: true,

@@ -106,8 +106,6 @@ interface Find {
   readonly hasParts?: boolean;
   /** Whether the type is one of posts: see `SearchedType`. */
   readonly ofPosts?: boolean;
-  /** See `QueryOptions`. */
-  readonly isFormer?: boolean;
   /** Conditions on the entities. */
   readonly where?: Conditions;
   /** The word by which the index is read, as in `FindPosition`. Absent: the rarest one. */

@@ -55,8 +55,7 @@ async function requestFile(
   const token = await client.token();
   const headers = token === null ? {} : { authorization: `Bearer ${token}` };
   const original = await fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
-  // For stored data of 0.3.0: it may be exported through its own nodes, which lack the route.
-  if (isPrivate(address) || ![401, 403, 404, 405].includes(original.status)) return original;
+  if (isPrivate(address) || ![401, 403, 404].includes(original.status)) return original;
   if ((await original.clone().text()).includes(`"${takenDown}"`)) return original;
   // A client that is no operator gets what everybody gets. In an app with rules, that is a copy without metadata.
   return fetch(`${origin}/${address}`, { signal });

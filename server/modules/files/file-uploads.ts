@@ -132,7 +132,7 @@ export class FileUploads {
       await this.#commit('add-private-picture', { ...sent, ...original }, upload);
       return privateKeyOf(key);
     }
-    // For clients of 0.3.0: it has checked only the first bytes of such a file, and has not needed sharp.
+    // A small public picture needs no sharp, so it is taken even if it cannot be decoded.
     const decoded = await this.#decode(upload, { input, size: null }).catch(() => null);
     await this.#commit('add-picture', { ...sent, ...decoded?.original }, upload);
     return key;

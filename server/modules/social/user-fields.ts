@@ -46,7 +46,7 @@ export const userResolvers: ResolverMap = {
     },
     feed: (user: Entity, args: UserFeedArgs, context, info) => {
       const list = declaredThroughList(context, user, 'feed', info);
-      // For clients of 0.2.1: they do not know `isCut`.
+      // A client that does not ask for `isCut` learns it from `partial`.
       const reported = (page: Page<ThroughEdge>): Page<ThroughEdge> => {
         if (page.isCut === true) context.markPartial('feed');
         return page;

@@ -23,21 +23,19 @@ const isTime = (value: unknown): value is number =>
   Number.isInteger(value) && Number(value) >= timeMsMin && Number(value) <= timeMsMax;
 const content = { type: is.string, properties: is.recordOf<Properties>() };
 const isEdge = is.fields({ ...content, from: isId, to: isId, time: isTime });
-/** For clients of 0.3.0: they do not say what their rows need. */
-const orAbsent = <Value>(check: is.Check<Value>) => is.optional<Value | undefined>(check);
-const isNeeds = orAbsent(is.listOf(is.fields({ id: isId, type: is.string }), effectsPerCommandMax));
+const isNeeds = is.listOf(is.fields({ id: isId, type: is.string }), effectsPerCommandMax);
 const isRows = is.fields({
   /** `needs`: the entities without which this one does not come back. */
   entities: is.listOf(
     is.fields({ ...content, id: isId, createdAt: isTime, updatedAt: isTime, needs: isNeeds }),
     operationsMax,
   ),
-  /** For clients of 0.3.0: beside entities, only those are added that these entities require. */
+  /** Beside entities, only those are added that these entities require. */
   associations: is.listOf(isEdge, operationsMax),
   /** The entities without which none of the rows comes back. */
   needs: isNeeds,
   /** The associations on the paths of `needed-paths.ts`. Each is added if both its ends exist. */
-  needed: orAbsent(is.listOf(isEdge, neededEdgesMax)),
+  needed: is.listOf(isEdge, neededEdgesMax),
 });
 /** All names are the stored ones. */
 export type Rows = is.Checked<typeof isRows>;
@@ -46,7 +44,7 @@ export type Rows = is.Checked<typeof isRows>;
 export const undeleteOperation: ModuleOperation = {
   createsAnyType: true,
   check({ rows }, declarations) {
-    const { entities, associations, needed = [] } = readRows(rows);
+    const { entities, associations, needed } = readRows(rows);
     for (const row of entities)
       checkProperties(
         row.properties,
@@ -58,7 +56,7 @@ export const undeleteOperation: ModuleOperation = {
   evaluate({ rows }, context) {
     const { draft } = context;
     const { declarations } = draft;
-    const { entities, associations, needs = [], needed = [] } = readRows(rows);
+    const { entities, associations, needs, needed } = readRows(rows);
     const creations = entities.map((entity) => ({ ...entity, kind: 'create-entity' }) as const);
     draft.need([
       ...entities.map(({ id }) => ({ kind: 'entity', id }) as const),
@@ -67,7 +65,7 @@ export const undeleteOperation: ModuleOperation = {
     const absent = entities.filter(({ id }) => draft.entity(id) === null);
     const created = new Set(absent.map(({ id }) => id));
     for (const entity of entities) putBack(entity, context);
-    const others = [...needs, ...absent.flatMap((entity) => entity.needs ?? [])];
+    const others = [...needs, ...absent.flatMap((entity) => entity.needs)];
     draft.need(others.map(({ id }) => ({ kind: 'entity', id })));
     for (const { id, type } of others) existingEntity(context, id, type);
     addNeeded(needed, context);

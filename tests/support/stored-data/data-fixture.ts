@@ -6,6 +6,8 @@ import { askForData } from '../cluster/cluster-process.ts';
 import { contentsQuery, photosQuery, type GraphContents } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 
+export const fixturesFolder = join(import.meta.dirname, '..', '..', 'fixtures');
+
 /** `tests/fixtures/README.md` says which release wrote each. */
 export const fixtureNames = [
   'v0.1',
@@ -28,19 +30,17 @@ export const formerRelease: FixtureName = 'rights';
 /** A data folder written by an earlier version, with the program of that version and the answers of its API. */
 export interface DataFixture {
   readonly data: string;
-  /** An archive for `unpackProgram`. Only the releases whose programs are run have one. */
+  /** An archive for `unpackProgram`. Only the former release has one. */
   readonly program: string;
   /** The types that its program declared in addition to the built-in ones, for `copyProgram`. */
   readonly schemaFiles: Readonly<Record<string, string>>;
   /** The settings with which nodes find its app, if it has one. It is a copy, with the upgrade steps of the changelog. */
   readonly env: Readonly<Record<string, string>>;
-  /** The same for the unchanged app, which older programs need. */
-  readonly releasedEnv: Readonly<Record<string, string>>;
   /** The file that `instaface backup` wrote. Only fixtures with an app have one. */
   readonly backup: string;
   /** The archive of one node, from 0.3.0 on. Never give it to a node, which would remove its old segments. */
   readonly archive: string;
-  /** What `instaface export` wrote once the deletions had ended, from 0.9.0 on. */
+  /** What `instaface export` wrote once the deletions had ended, from 0.4.0 on. 0.7.0 has none. */
   readonly export: string;
   readonly contents: GraphContents;
   /** A JSON file with the edges of `listsOfPrints`, from 0.4.0 on. */
@@ -48,7 +48,7 @@ export interface DataFixture {
 }
 
 export function readFixture(name: FixtureName): DataFixture {
-  const folder = join(import.meta.dirname, '..', '..', 'fixtures', name);
+  const folder = join(fixturesFolder, name);
   const schema = join(folder, 'schema');
   const files = existsSync(schema) ? readdirSync(schema) : [];
   return {
@@ -56,7 +56,6 @@ export function readFixture(name: FixtureName): DataFixture {
     program: join(folder, 'program.tar.gz'),
     schemaFiles: Object.fromEntries(files.map((file) => [file, readFileSync(join(schema, file), 'utf8')])),
     env: settingsOfApp(withUpgradedApp(folder)),
-    releasedEnv: settingsOfApp(folder),
     backup: join(folder, 'backup.db'),
     archive: join(folder, 'archive'),
     export: join(folder, 'export.jsonl.gz'),

@@ -9,8 +9,12 @@ import { onTestFinished } from 'vitest';
 /**
  * A real provider on loopback, until the test ends. It signs in `state.user` without a form. Its address is `state.email`. With `appleKey` it
  * behaves as Apple does: it requires `form_post` and a secret that the owner `team` has signed with the key `k1`, and sends booleans as texts.
+ * `port`: for stored identities, which depend on the issuer's URL.
  */
-export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObject } = {}) {
+export async function serveProvider({
+  appleKey,
+  port = 0,
+}: { readonly appleKey?: KeyObject; readonly port?: number } = {}) {
   const state = {
     user: 'ada',
     email: 'ada@example.org',
@@ -19,7 +23,7 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
     isDown: false,
     hasKeys: true,
   };
-  const server = createServer().listen(0, '127.0.0.1');
+  const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const openId = {
