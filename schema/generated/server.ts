@@ -685,7 +685,7 @@ export type Database = {
   readonly available: Scalars['Boolean']['output'];
   /** The number of committed entries that are not yet in the database. */
   readonly behind: Scalars['Int']['output'];
-  /** `sqlite`, `mysql`, `mariadb` or `tidb`. */
+  /** `sqlite`, `mysql` or `mariadb`. */
   readonly kind: Scalars['String']['output'];
   /** The database contains all log entries up to this one. */
   readonly materializedIndex: Scalars['LogIndex']['output'];

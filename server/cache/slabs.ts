@@ -220,9 +220,7 @@ function blockWordsFor(words: number): number {
 const spares = new Map<number, WeakRef<Int32Array>[]>();
 
 function keepSpare(page: Int32Array): void {
-  const others = spares.get(page.length) ?? [];
-  others.push(new WeakRef(page));
-  spares.set(page.length, others);
+  spares.getOrInsert(page.length, []).push(new WeakRef(page));
 }
 
 function takePage(words: number): Int32Array {

@@ -56,8 +56,7 @@ export function expandAssociations(
       );
     const own = longDirective(field, names);
     const key = `${pathOf(end)} ${print(own)}`;
-    const association = shared.get(key) ?? own;
-    shared.set(key, association);
+    const association = shared.getOrInsert(key, own);
     const former = names.stored === names.type ? [] : [wasDirective(field, names.stored)];
     expanded.set(`${entity.name.value}.${field.name.value}`, withDirectives(field, [association, ...former]));
     for (const each of end.inInterfaces)

@@ -71,9 +71,7 @@ export class RuleExpander {
 
   ofType(type: string, right: EntityRight): Rule {
     return this.#entering(type, right, (name) => {
-      const rule = this.#expanded.get(name) ?? this.#expandType(type, right);
-      this.#expanded.set(name, rule);
-      return rule;
+      return this.#expanded.getOrInsertComputed(name, () => this.#expandType(type, right));
     });
   }
 
@@ -100,11 +98,9 @@ export class RuleExpander {
       throw new NotInheritable(`ends a chain of more than ${namedDepthMax} rights that use each other`);
     return this.#entering(type, right, (name) => {
       const key = `${name} ${use.right === 'read'} ${use.isDenial}`;
-      const all =
-        this.#expandedNamed.get(key) ??
-        (stated.grants.get('who') ?? []).flatMap((each) => this.#clausesOf(each, { ...use, depth: use.depth + 1 }));
-      this.#expandedNamed.set(key, all);
-      return all;
+      return this.#expandedNamed.getOrInsertComputed(key, () =>
+        (stated.grants.get('who') ?? []).flatMap((each) => this.#clausesOf(each, { ...use, depth: use.depth + 1 })),
+      );
     });
   }
 

@@ -17,10 +17,8 @@ export function withSourceLines(stack: string): string {
 }
 
 function mapOf(file: string): SourceMap | null {
-  const known = maps.get(file);
-  if (known !== undefined) return known;
-  const path = `${fileURLToPath(file)}.map`;
-  const map = existsSync(path) ? new SourceMap(JSON.parse(readFileSync(path, 'utf8'))) : null;
-  maps.set(file, map);
-  return map;
+  return maps.getOrInsertComputed(file, () => {
+    const path = `${fileURLToPath(file)}.map`;
+    return existsSync(path) ? new SourceMap(JSON.parse(readFileSync(path, 'utf8'))) : null;
+  });
 }

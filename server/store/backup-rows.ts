@@ -5,19 +5,15 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 
 /** `index` null: the backup has forgotten all its mutations, and the time is one before which they were committed. */
 export function lastMutationOf(backup: string): { readonly index: number | null; readonly time: number } {
-  const database = new DatabaseSync(backup, { readOnly: true });
-  try {
-    const last = database
-      .prepare('select log_index, time from applied_mutation order by time desc, log_index desc limit 1')
-      .get();
-    if (last !== undefined) return { index: Number(last['log_index']), time: Number(last['time']) };
-    return {
-      index: null,
-      time: Number(database.prepare('select expired_before from materialized').get()?.['expired_before']),
-    };
-  } finally {
-    database.close();
-  }
+  using database = new DatabaseSync(backup, { readOnly: true });
+  const last = database
+    .prepare('select log_index, time from applied_mutation order by time desc, log_index desc limit 1')
+    .get();
+  if (last !== undefined) return { index: Number(last['log_index']), time: Number(last['time']) };
+  return {
+    index: null,
+    time: Number(database.prepare('select expired_before from materialized').get()?.['expired_before']),
+  };
 }
 
 export type BackupRows = ReturnType<typeof openBackupRows>;

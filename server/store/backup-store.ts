@@ -102,7 +102,7 @@ function usedBytesOf(file: string): number {
 function removeOrphans(backup: string): void {
   // SQLite looks in this order for a folder of temporary files (sqlite.org/tempfiles.html).
   const temporary = process.env['SQLITE_TMPDIR'] ?? process.env['TMPDIR'] ?? '/var/tmp';
-  const database = new DatabaseSync(backup);
+  using database = new DatabaseSync(backup);
   try {
     database.exec('pragma journal_mode = off');
     const removed = Object.entries(orphans)
@@ -113,8 +113,6 @@ function removeOrphans(backup: string): void {
     database.exec('vacuum');
   } catch (error) {
     throw new StoreError('unavailable', `${backup} cannot be written: ${messageOf(error)}`, { cause: error });
-  } finally {
-    database.close();
   }
 }
 
@@ -123,14 +121,12 @@ const lockWaitMs = 10_000;
 
 /** Copies a database as it is at one moment, also while another process writes to it, into an empty or missing file. */
 function copyFile(from: string, to: string): void {
-  const source = openFile(from);
+  using source = openFile(from);
   try {
     // This copies rows. A copy of the pages would also have what is left of deleted rows.
     source.prepare('vacuum into ?').run(resolve(to));
   } catch (error) {
     throw new StoreError('unavailable', `${from} could not be copied to ${to}: ${messageOf(error)}`, { cause: error });
-  } finally {
-    source.close();
   }
 }
 
@@ -150,7 +146,7 @@ function checkFile(file: string): void {
 }
 
 function inFile<Result>(file: string, read: (database: DatabaseSync) => Result): Result {
-  const database = openFile(file);
+  using database = openFile(file);
   try {
     return read(database);
   } catch (error) {
@@ -158,8 +154,6 @@ function inFile<Result>(file: string, read: (database: DatabaseSync) => Result):
     const code = error instanceof Error && 'errcode' in error ? Number(error.errcode) & 0xff : 0;
     if (code === 11 || code === 26) throw damaged(file, messageOf(error));
     throw new StoreError('unavailable', `${file} cannot be read: ${messageOf(error)}`, { cause: error });
-  } finally {
-    database.close();
   }
 }
 
@@ -230,43 +224,39 @@ function markOfServer(url: string, { timeoutMs }: OpenStoreOptions): Promise<Gra
 const rowsPerCheck = 100;
 
 async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
-  const target = new DatabaseSync(backup);
+  using target = new DatabaseSync(backup);
   let rowCount = 0;
-  try {
-    // Nobody uses the file before it is complete.
-    target.exec('pragma journal_mode = off; pragma synchronous = off; begin');
-    const execute = async (text: string, parameters: readonly SqlValue[]) => ({
-      rows: [],
-      changes: Number(target.prepare(text).run(...parameters).changes),
-    });
-    const db = kyselyOn('sqlite', execute);
-    await withSession(url, timeoutMs, async (session, schema) => {
-      await beginSnapshot(session, schema);
-      const present = new Set((await session.rows(`show tables from ${schema}`, [])).map(([name]) => String(name)));
-      for (const [name, declaration] of everyTable) {
-        if (!present.has(name)) continue;
-        await createTables(db, 'sqlite', { [name]: declaration });
-        const columns = Object.keys(declaration.columns);
-        const insert = target.prepare(
-          `insert into ${name} (${columns.join()}) values (${columns.map(() => '?').join()})`,
-        );
-        await session.query('savepoint done');
-        await eachRowOf(session, { name: `${schema}.${name}`, declaration }, (row) => {
-          if (rowCount++ % rowsPerCheck === 0) checkRoomFor(backup, 0);
-          try {
-            insert.run(...row);
-          } catch (error) {
-            throw new StoreError('unavailable', `${backup} cannot be written: ${messageOf(error)}`, { cause: error });
-          }
-        });
-        // Releases the table: until then, no node could change its columns.
-        await session.query('rollback to savepoint done');
-      }
-    });
-    target.exec('commit; pragma synchronous = full; pragma journal_mode = delete');
-  } finally {
-    target.close();
-  }
+  // Nobody uses the file before it is complete.
+  target.exec('pragma journal_mode = off; pragma synchronous = off; begin');
+  const execute = async (text: string, parameters: readonly SqlValue[]) => ({
+    rows: [],
+    changes: Number(target.prepare(text).run(...parameters).changes),
+  });
+  const db = kyselyOn('sqlite', execute);
+  await withSession(url, timeoutMs, async (session, schema) => {
+    await beginSnapshot(session, schema);
+    const present = new Set((await session.rows(`show tables from ${schema}`, [])).map(([name]) => String(name)));
+    for (const [name, declaration] of everyTable) {
+      if (!present.has(name)) continue;
+      await createTables(db, 'sqlite', { [name]: declaration });
+      const columns = Object.keys(declaration.columns);
+      const insert = target.prepare(
+        `insert into ${name} (${columns.join()}) values (${columns.map(() => '?').join()})`,
+      );
+      await session.query('savepoint done');
+      await eachRowOf(session, { name: `${schema}.${name}`, declaration }, (row) => {
+        if (rowCount++ % rowsPerCheck === 0) checkRoomFor(backup, 0);
+        try {
+          insert.run(...row);
+        } catch (error) {
+          throw new StoreError('unavailable', `${backup} cannot be written: ${messageOf(error)}`, { cause: error });
+        }
+      });
+      // Releases the table: until then, no node could change its columns.
+      await session.query('rollback to savepoint done');
+    }
+  });
+  target.exec('commit; pragma synchronous = full; pragma journal_mode = delete');
 }
 
 const wholeEntryAttemptsMax = 600;

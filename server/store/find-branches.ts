@@ -45,8 +45,7 @@ export function searchOf(query: Extract<StoreQuery, { text: string }>, index: Pi
   const search = { isNear: false, ...query, isRanked: index.isRanked(type), among: null };
   if (where.length === 0) return search;
   // The same object each time, since counts belong to it.
-  let among = amongOf.get(where);
-  if (among === undefined) amongOf.set(where, (among = { kind: 'count-indexed', type, within: null, where }));
+  const among = amongOf.getOrInsertComputed(where, () => ({ kind: 'count-indexed', type, within: null, where }));
   return { ...search, among };
 }
 

@@ -236,10 +236,7 @@ class KeyBranches {
   }
 
   #allEdges({ from, type }: ListKey, byType: WholeLists): Association[] {
-    const lists = byType.get(type) ?? new Map<EntityId, Association[]>();
-    const edges = lists.get(from) ?? [];
-    byType.set(type, lists.set(from, edges));
-    return edges;
+    return byType.getOrInsertComputed(type, () => new Map<EntityId, Association[]>()).getOrInsert(from, []);
   }
 
   /** Reads one edge more than wanted, to know whether the list goes on. */

@@ -22,9 +22,7 @@ export function usedIndexes(indexes: CachedIndexes, countMax: number): readonly 
   for (const { definition } of largest) {
     const { scope, shape } = definition;
     const name = JSON.stringify(shape.recipe);
-    const used = byShape.get(name) ?? { recipe: shape.recipe, scopes: [] };
-    used.scopes.push(scope);
-    byShape.set(name, used);
+    byShape.getOrInsert(name, { recipe: shape.recipe, scopes: [] }).scopes.push(scope);
   }
   return [...byShape.values()];
 }

@@ -437,9 +437,7 @@ function distinctQueries(asked: readonly Waiting[]) {
   const known = new Map<string, number>();
   const positionOf = (query: StoreQuery): number => {
     const text = JSON.stringify(query);
-    const position = known.get(text) ?? queries.push(query) - 1;
-    known.set(text, position);
-    return position;
+    return known.getOrInsertComputed(text, () => queries.push(query) - 1);
   };
   return { queries, positions: asked.flatMap(({ lookups }) => lookups.queries.map(positionOf)) };
 }

@@ -44,8 +44,7 @@ export class EventFeed {
   }
 
   append(event: ClusterEvent): void {
-    let ring = this.#rings.get(event.source);
-    if (ring === undefined) this.#rings.set(event.source, (ring = new EventRing(this.#bounds)));
+    const ring = this.#rings.getOrInsertComputed(event.source, () => new EventRing(this.#bounds));
     ring.append(event);
     this.#appended.wakeAll();
   }

@@ -167,10 +167,8 @@ export class ExplainedLists {
   }
 
   #sumOf(place: FieldPlace, wanted: Wanted): PlanSum | null {
-    const sums = this.#sums.get(place) ?? new Map<Wanted, PlanSum | null>();
-    this.#sums.set(place, sums);
-    if (!sums.has(wanted)) sums.set(wanted, ++this.#count > plansMax ? null : new PlanSum());
-    return sums.get(wanted) ?? null;
+    const sums = this.#sums.getOrInsertComputed(place, () => new Map<Wanted, PlanSum | null>());
+    return sums.getOrInsertComputed(wanted, () => (++this.#count > plansMax ? null : new PlanSum()));
   }
 }
 

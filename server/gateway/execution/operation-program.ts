@@ -332,9 +332,7 @@ class Compiler {
       if (!this.#isIncluded(selection)) continue;
       if (selection.kind === Kind.FIELD) {
         const responseName = selection.alias?.value ?? selection.name.value;
-        const known = fields.get(responseName);
-        if (known === undefined) fields.set(responseName, [selection]);
-        else known.push(selection);
+        fields.getOrInsert(responseName, []).push(selection);
         continue;
       }
       const fragment =
@@ -493,9 +491,7 @@ class Compiler {
   }
 
   #numberOf(set: SelectionSetNode): number {
-    const known = this.#numbers.get(set) ?? this.#numbers.size;
-    this.#numbers.set(set, known);
-    return known;
+    return this.#numbers.getOrInsert(set, this.#numbers.size);
   }
 
   #abstract(type: GraphQLAbstractType, selectionSets: readonly SelectionSetNode[]) {

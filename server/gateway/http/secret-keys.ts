@@ -10,8 +10,6 @@ export function secretKeys(secret: Uint8Array): (header: { readonly alg: string 
   // jose asks only for the algorithms that are allowed.
   const keys = new Map<string, Promise<CryptoKey>>();
   return ({ alg }) => {
-    const key = keys.get(alg) ?? importFor(alg.replace('HS', 'SHA-'));
-    keys.set(alg, key);
-    return key;
+    return keys.getOrInsertComputed(alg, () => importFor(alg.replace('HS', 'SHA-')));
   };
 }

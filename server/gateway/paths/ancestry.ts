@@ -59,8 +59,7 @@ export class Ancestry {
     const admitted = yield* waitFor(this.#work.filter(owners, admits));
     if (admitted.some((owner) => this.#reached.has(owner))) return this.#reach(id);
     for (const owner of admitted) {
-      const below = this.#below.get(owner) ?? [];
-      this.#below.set(owner, below);
+      const below = this.#below.getOrInsert(owner, []);
       below.push(id);
       this.#meet(owner);
     }

@@ -128,8 +128,6 @@ export class Ends {
   }
 
   #indexesOf(owners: Lists['owners']): ReadonlyMap<EntityId, number> {
-    const indexes = this.#indexes.get(owners) ?? new Map(owners.ids.map((id, nth) => [id, nth]));
-    this.#indexes.set(owners, indexes);
-    return indexes;
+    return this.#indexes.getOrInsertComputed(owners, () => new Map(owners.ids.map((id, nth) => [id, nth])));
   }
 }

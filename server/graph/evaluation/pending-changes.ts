@@ -36,10 +36,8 @@ export class PendingChanges {
     readEach(edges, ({ from, type, to, needs }) => {
       const before = draft.associationBefore({ from, type, to });
       if (before === undefined) throw new KeysMissing([{ kind: 'association', from, type, to }]);
-      const list = this.#lists.get(`${from} ${type}`) ?? new Map<EntityId, FormerEdge>();
-      this.#lists.set(`${from} ${type}`, list);
-      const former = list.get(to) ?? { before, needs: new Set() };
-      list.set(to, former);
+      const list = this.#lists.getOrInsertComputed(`${from} ${type}`, () => new Map<EntityId, FormerEdge>());
+      const former = list.getOrInsertComputed(to, () => ({ before, needs: new Set() }));
       for (const change of needs) former.needs.add(change);
     });
   }

@@ -198,9 +198,7 @@ export class Triggers {
   }
 
   #due(id: EntityId, cause: Run | null): Due {
-    const due = this.#queue.get(id) ?? { cause, effects: [] };
-    this.#queue.set(id, due);
-    return due;
+    return this.#queue.getOrInsertComputed(id, () => ({ cause, effects: [] }));
   }
 
   /** Triggers run together until one asks for a change, which may outdate what the others would get. */

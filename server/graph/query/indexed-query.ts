@@ -1,7 +1,7 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
 import type { AssociationType, EntityId, EntityType, TimeMs } from '../identifiers.ts';
 import type { IndexOperator } from './operators.ts';
-import type { QueryOptions } from './search-words.ts';
+import type { WordOptions } from './search-words.ts';
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
@@ -33,7 +33,7 @@ export type Condition =
   | WordsCondition;
 
 /** The searched properties of the entity have all words of a text, each as the beginning of a word or as a part of one. A text without words finds nothing. */
-export interface WordsCondition extends QueryOptions {
+export interface WordsCondition extends WordOptions {
   readonly kind: 'words';
   readonly type: EntityType;
   readonly text: string;

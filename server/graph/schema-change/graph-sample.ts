@@ -44,8 +44,7 @@ export class GraphSample {
 
   /** All entities of a type. Any beginning of them is a sample of all ages. */
   async *pages(type: EntityType): AsyncGenerator<readonly Entity[]> {
-    const known = this.#types.get(type) ?? { pages: [], waiting: [{ before: null, least: 0 }] };
-    this.#types.set(type, known);
+    const known = this.#types.getOrInsertComputed(type, () => ({ pages: [], waiting: [{ before: null, least: 0 }] }));
     for (let nth = 0; ; nth++) {
       const place = nth < known.pages.length ? undefined : known.waiting.shift();
       if (place !== undefined) known.pages.push(await this.#page(type, place, known.waiting));
@@ -81,8 +80,7 @@ export class GraphSample {
 
   /** The whole lists, as far as the bounds allow. */
   async lists(ids: readonly EntityId[], type: AssociationType): Promise<readonly ListPrefix[]> {
-    const known = this.#lists.get(type) ?? new Map<EntityId, ListPrefix>();
-    this.#lists.set(type, known);
+    const known = this.#lists.getOrInsertComputed(type, () => new Map<EntityId, ListPrefix>());
     for (const length of listLengths) {
       const isShort = ({ complete, edges }: ListPrefix): boolean => !complete && edges.length < length;
       const missing = [...new Set(ids)].filter((id) => isShort(known.get(id) ?? unknownList));

@@ -182,8 +182,11 @@ class InputCollector {
   }
 
   #add(input: RuleInput, [rule, name]: Reader, condition?: IndexCondition): void {
-    const used = this.found.get(inputKey(input)) ?? { input, readers: new Map<string, string>(), conditions: [] };
-    this.found.set(inputKey(input), used);
+    const used = this.found.getOrInsertComputed(inputKey(input), () => ({
+      input,
+      readers: new Map<string, string>(),
+      conditions: [],
+    }));
     if (condition !== undefined) used.conditions.push(condition);
     if (used.readers.has(rule)) return;
     used.readers.set(rule, name);
