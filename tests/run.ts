@@ -8,7 +8,7 @@ import { tiers } from './support/tiers.ts';
 /** The environment of each command. With REQUIRE_SERVICES, a missing service is a failure. */
 const commands: Readonly<Record<string, NodeJS.ProcessEnv>> = {
   quick: { TEST_TIERS: 'quick', TEST_SCALE: '0.05' },
-  ci: { TEST_TIERS: 'ci', TEST_SCALE: '0.25', REQUIRE_SERVICES: '1', TEST_SERVICES: 'local' },
+  ci: { TEST_TIERS: 'ci', TEST_SCALE: '0.1', REQUIRE_SERVICES: '1', TEST_SERVICES: 'local' },
   all: { TEST_TIERS: tiers.join(), TEST_SCALE: '1', REQUIRE_SERVICES: '1' },
 };
 

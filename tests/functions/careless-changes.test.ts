@@ -13,6 +13,7 @@ import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { refuses } from '#server/graph/schema-change/findings.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { change, newFolder } from './app-with-functions.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const first = `extend schema @strict @accounts @noSocial
   enum State { OPEN PAID LOST }
@@ -122,7 +123,7 @@ async function deploy(edits: Edits, more = ''): Promise<readonly SchemaFinding[]
   return findings.filter(refuses);
 }
 
-test.for<readonly [string, Edits, refusal: string, said: string]>([
+const careless: readonly (readonly [string, Edits, refusal: string, said: string])[] = [
   ['a property is renamed', { stock: 'supply' }, 'WAS_MISSING Item.stock', 'give it @was(name: "stock")'],
   ['@was is misspelt', { 'stock: Int!': 'supply: Int! @was(name: "stok")' }, 'WAS_MISSING Item.stock', '"stock"'],
   ['a type is renamed', { Memo: 'Notice' }, 'WAS_MISSING Memo', 'if Notice should keep the data'],
@@ -197,7 +198,9 @@ test.for<readonly [string, Edits, refusal: string, said: string]>([
     'RIGHTS_GAINED read Person.code',
     'restore the former rule, which granted it to self',
   ],
-])('refused until it is accepted: %s', async ([, edits, refusal, said]) => {
+];
+
+test.for(fewerInCi(3, careless))('refused until it is accepted: %s', async ([, edits, refusal, said]) => {
   const refusals = await deploy(edits);
   expect(refusals.map(({ code, subject }) => `${code} ${subject}`)).toEqual([refusal]);
   const { message = '', advice = '' } = refusals[0] ?? {};
@@ -205,7 +208,7 @@ test.for<readonly [string, Edits, refusal: string, said: string]>([
   expect(await deploy(edits, /extend schema @(open|abandon)\(.*\)/.exec(advice)?.[0])).toEqual([]);
 });
 
-test.for<readonly [string, Edits]>([
+const harmless: readonly (readonly [string, Edits])[] = [
   ['nothing changes', {}],
   ['fields are added', { 'fax: String': 'fax: String bio: String visits: Int! @default(value: 0) pick: Item' }],
   ['a type is added', { 'type Memo': 'type Shop @entity @access(read: ["everybody"]) { text: String! } type Memo' }],
@@ -232,7 +235,9 @@ test.for<readonly [string, Edits]>([
   ['distinct values become unique', { 'zip: String': 'zip: String @unique' }],
   ['a constraint is tighter', { 'title: String!': 'title: String! @constraint(maxLength: 2)' }],
   ['the functions are emptied', { 'extend type Mutation { greet: String! @access(call: []) }': '', functions: '' }],
-])('starts: %s', async ([, edits]) => {
+];
+
+test.for(fewerInCi(3, harmless))('starts: %s', async ([, edits]) => {
   expect(await deploy(edits)).toEqual([]);
 });
 

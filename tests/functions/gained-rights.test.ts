@@ -8,6 +8,7 @@ import { checkCommand } from '#server/command-line/check-command.ts';
 import { withIntentions } from '#tests/support/intentions.ts';
 import { newFolder } from './app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const first = `extend schema @strict
   enum Role { USER ADMIN }
@@ -102,7 +103,7 @@ const byEnum = {
 };
 const withoutPhoneRule = { 'phone: String @access(read: ["self"])': 'phone: String' };
 
-test.for<readonly [string, Edits, string, string]>([
+const refusedGains: readonly (readonly [string, Edits, string, string])[] = [
   [
     'a flag gives way to an empty enum',
     byEnum,
@@ -173,7 +174,9 @@ test.for<readonly [string, Edits, string, string]>([
     'Visitors can now read 1 of 2 posts',
   ],
   ['the caller is gone', { ', caller: { role: { eq: ADMIN } }': '' }, 'read Report', '4 people'],
-])('refused until it is accepted: %s', async ([, edits, right, said]) => {
+];
+
+test.for(fewerInCi(3, refusedGains))('refused until it is accepted: %s', async ([, edits, right, said]) => {
   const app = await storedApp();
   const refusal = await app.deploy(edited(edits));
   expect(refusal).toMatchObject({ found: [`RIGHTS_GAINED ${right}`], said: expect.stringContaining(said) });
@@ -181,7 +184,7 @@ test.for<readonly [string, Edits, string, string]>([
   expect((await app.deploy(edited(edits))).found).toEqual([]);
 });
 
-test.for<readonly [string, Edits, string, string]>([
+const statedGains: readonly (readonly [string, Edits, string, string])[] = [
   [
     'a grant is added',
     { 'read: ["author"]': 'read: ["author", "author.friends"]' },
@@ -194,12 +197,14 @@ test.for<readonly [string, Edits, string, string]>([
     'read Person.phone',
     'Visitors',
   ],
-])('starts with its numbers: %s', async ([, edits, right, said]) => {
+];
+
+test.for(fewerInCi(3, statedGains))('starts with its numbers: %s', async ([, edits, right, said]) => {
   const result = await (await storedApp()).deploy(edited(edits));
   expect(result).toMatchObject({ found: [`RIGHTS_WIDENED ${right}`], said: expect.stringContaining(said) });
 });
 
-test.for<readonly [string, Edits]>([
+const withoutGains: readonly (readonly [string, Edits])[] = [
   [
     'a right @was',
     { 'isPrivate: {': 'isLocked: {', 'isPrivate: Boolean!': 'isLocked: Boolean! @was(name: "isPrivate")' },
@@ -215,7 +220,9 @@ test.for<readonly [string, Edits]>([
     { 'isPrivate: { eq': 'isShy: { eq', 'isPrivate: Boolean! @default(value: false) @index': '' },
   ],
   ['a type is dropped, and another one added', { '{ post: Post }': '{ text: String }', 'type Report': 'type Ticket' }],
-])('starts without a warning: %s', async ([, edits]) => {
+];
+
+test.for(fewerInCi(3, withoutGains))('starts without a warning: %s', async ([, edits]) => {
   expect((await (await storedApp()).deploy(edited(edits))).found).toEqual([]);
 });
 

@@ -12,6 +12,7 @@ import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { queryShapes, subscriptionShapes, waitingShapes, type Shape } from './heap/large-requests.ts';
 import { startMeasuredNode, type MeasuredNode } from './heap/measured-node.ts';
 import { routesOfQueries, routesOfStreams, type Route } from './heap/routes.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const seed = Number(process.env['HEAP_SEED'] ?? Date.now() % 1e9);
 console.log(`HEAP_SEED=${seed}`);
@@ -21,6 +22,11 @@ const margin = { factor: 1.1, bytes: 512 * 1024 };
 
 /** The statements of the one read that is under way belong to no client. */
 const oneReadBytesMax = 4 * 1024 * 1024;
+
+/** Each shape needs a node of its own. So CI takes only some, which differ from run to run. */
+function some<Each>(step: number, shapes: Readonly<Record<string, Each>>) {
+  return fewerInCi(step, new Random(seed).shuffled(Object.entries(shapes)));
+}
 
 let rounds = 0;
 
@@ -67,10 +73,10 @@ async function check(shape: Shape, routes: Readonly<Record<string, Route>>): Pro
 }
 
 describe('the heap grows by no more than was charged', () => {
-  test.each(Object.entries(queryShapes))('for queries with %s', (_, shape) => check(shape, routesOfQueries));
-  test.each(Object.entries(subscriptionShapes))('for subscriptions to %s', (_, shape) => check(shape, routesOfStreams));
+  test.each(some(12, queryShapes))('for queries with %s', (_, shape) => check(shape, routesOfQueries));
+  test.each(some(4, subscriptionShapes))('for subscriptions to %s', (_, shape) => check(shape, routesOfStreams));
 
-  test.each(Object.entries(waitingShapes))('for %s that wait for the database', async (_, shape) => {
+  test.each(some(3, waitingShapes))('for %s that wait for the database', async (_, shape) => {
     const node = await startMeasuredNode({ ...sqlOnly, INSTAFACE_READ_DEADLINE_MS: '60000' });
     const random = new Random(seed);
     const send = (count: number) =>

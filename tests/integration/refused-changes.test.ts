@@ -11,6 +11,7 @@ import { refuses } from '#server/graph/schema-change/findings.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { change, codeOf, newFolder } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const first = `extend schema @strict
   enum Level { LOW MID HIGH TOP }
@@ -74,7 +75,7 @@ async function storedApp() {
     writeFileSync(file, text);
     return startPatiently({ data: at, schema: file, social: false, port: 0 });
   };
-  let [graph, running, copies] = [await start(first), first, 0];
+  let [graph, running, copy] = [await start(first), first, ''];
   onTestFinished(() => graph.stop());
   const batch = '($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
   await change(graph, batch, { operations });
@@ -83,16 +84,13 @@ async function storedApp() {
     return { ...(JSON.parse(text) as { errors: string[]; findings: SchemaFinding[] }), usable };
   };
   return {
-    /** Returns the refusals of `check` at the node. */
-    async check(text: string): Promise<string> {
-      writeFileSync(file, text);
-      return (await check({ data: null, urls: [graph.url ?? ''] })).errors.join('\n');
-    },
     /** Returns the findings. If they refuse the schema, the former one runs again. */
     async deploy(text: string) {
       writeFileSync(file, text);
       const atNode = await check({ data: null, urls: [graph.url ?? ''] });
       await graph.stop();
+      copy = newFolder();
+      cpSync(data, copy, { recursive: true });
       const { errors, findings, usable } = await check({ data, urls: null });
       const lost = findings.filter(refuses);
       expect([errors, atNode.errors, usable]).toEqual([lost.map(describeFinding), errors, lost.length === 0]);
@@ -108,28 +106,29 @@ async function storedApp() {
     async exportAndImport() {
       const [original, again] = [join(folder, 'original.jsonl'), join(folder, 'again.jsonl')];
       const at = ({ url }: Graph) => ({ urls: [url], onProgress: () => undefined });
-      await using copy = await startPatiently({ memory: true, schema: file, social: false, port: 0 });
+      await using imported = await startPatiently({ memory: true, schema: file, social: false, port: 0 });
       const exported = await exportGraph({ file: original, ...at(graph) });
-      const { summary } = await importFile({ file: original, ...at(copy) });
-      const { associations, entities } = await exportGraph({ file: again, ...at(copy) });
+      const { summary } = await importFile({ file: original, ...at(imported) });
+      const { associations, entities } = await exportGraph({ file: again, ...at(imported) });
       expect(summary).toMatchObject({ entities, associations });
       expect(entities + associations + summary.linesLeftOut).toBe(exported.entities + exported.associations);
       const notesIn = async (each: Graph, reader: string) =>
         (await each.as(reader).query<{ notes: { totalCount: number } }>('{ notes { totalCount } }')).notes.totalCount;
       for (const reader of ['ada', 'bob', 'eve'])
-        expect(await notesIn(copy, reader)).toBeLessThanOrEqual(await notesIn(graph, reader));
+        expect(await notesIn(imported, reader)).toBeLessThanOrEqual(await notesIn(graph, reader));
       // The copy has all values, and stores its defaults too.
       for (const values of readFileSync(original, 'utf8').match(/"properties":{"[^}]+/g) ?? [])
         expect(readFileSync(again, 'utf8')).toContain(values);
       const leftOut = summary.leftOutFile === null ? '' : readFileSync(summary.leftOutFile, 'utf8');
       return [...new Set(leftOut.match(/(?<=^# line \d+: ).*/gm))];
     },
-    /** Starts a copy of the data with one schema after the other. */
-    async startCopy(...texts: readonly string[]): Promise<void> {
+    /** Starts a copy of the data as it was before the last deployment. */
+    async startCopy(text: string): Promise<void> {
+      await (await start(text, copy)).stop();
+    },
+    async restart(text: string): Promise<void> {
       await graph.stop();
-      const copy = join(folder, `copy-${++copies}`);
-      cpSync(data, copy, { recursive: true });
-      for (const text of texts) await (await start(text, copy)).stop();
+      graph = await start((running = text));
     },
   };
 }
@@ -239,16 +238,6 @@ const refused: Readonly<Record<string, readonly [Edits, lost: readonly string[],
   ],
 };
 
-test.for(Object.entries(refused))('refused: %s', async ([, [edits, lost, said, advised]]) => {
-  const [app, next] = [await storedApp(), edited(edits)];
-  const result = await app.deploy(next);
-  expect(result.lost).toEqual(lost);
-  expect(result.said).toContain(said);
-  if (advised) await app.startCopy(edited(advised, next));
-  // Once the cluster runs the schema, it starts without `@abandon` too.
-  await app.startCopy([next, ...(result.said.match(/extend schema @abandon\(.*\)/g) ?? [])].join('\n'), next);
-});
-
 /** What an import leaves out after these changes. */
 const leftOutAfter: Readonly<Record<string, readonly string[]>> = {
   'a renamed list': ['the schema no longer declares Person.blocked'],
@@ -267,12 +256,21 @@ const leftOutAfter: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-test.for(Object.entries(refused))('the export is imported after @abandon: %s', async ([name, [edits]]) => {
-  const app = await storedApp();
-  const abandoned = (await app.check(edited(edits))).match(/extend schema @abandon\(.*\)/g) ?? [];
-  expect((await app.deploy([edited(edits), ...abandoned].join('\n'))).lost).toEqual([]);
-  expect(await app.exportAndImport()).toEqual(leftOutAfter[name] ?? []);
-});
+test.for(fewerInCi(4, Object.entries(refused)))(
+  'refused, and exported after @abandon: %s',
+  async ([name, [edits, lost, said, advised]]) => {
+    const [app, next] = [await storedApp(), edited(edits)];
+    const result = await app.deploy(next);
+    expect(result.lost).toEqual(lost);
+    expect(result.said).toContain(said);
+    if (advised) await app.startCopy(edited(advised, next));
+    const abandoned = result.said.match(/extend schema @abandon\(.*\)/g) ?? [];
+    expect((await app.deploy([next, ...abandoned].join('\n'))).lost).toEqual([]);
+    expect(await app.exportAndImport()).toEqual(leftOutAfter[name] ?? []);
+    // Once the cluster runs the schema, it starts without `@abandon` too.
+    await app.restart(next);
+  },
+);
 
 test('only an operator writes values as they were stored', async () => {
   await using graph = await startPatiently({ memory: true, schema: first, social: false });
@@ -285,7 +283,7 @@ test('only an operator writes values as they were stored', async () => {
   expect(await codeOf(change(graph, batch(true)))).toBe('done');
 });
 
-test.for<readonly [string, Edits]>([
+const accepted: readonly (readonly [string, Edits])[] = [
   ['a list and a value without data are renamed', { muted: 'silenced', TOP: 'PEAK', GUEST: 'VISITOR' }],
   ['a field with of and an enum are renamed', { bans: 'vetoes', Level: 'Grade' }],
   ['a type is removed', { 'type Task @entity @access(read: ["author"]) { author: Person! }': '' }],
@@ -307,7 +305,9 @@ test.for<readonly [string, Edits]>([
     'short lists become single',
     { 'muted: [Person!]!': 'muted: Person', 'blocked: [Person!]!': '$& @association', 'bans: [Ban!]!': 'bans: Ban' },
   ],
-])('accepted: %s', async ([, edits]) => {
+];
+
+test.for(fewerInCi(3, accepted))('accepted: %s', async ([, edits]) => {
   expect((await (await storedApp()).deploy(edited(edits))).lost).toEqual([]);
 });
 

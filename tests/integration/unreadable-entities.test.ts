@@ -14,6 +14,7 @@ import { needsStoredData } from '#server/graph/schema-change/judge-change.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { change, newFolder } from '#tests/functions/app-with-functions.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const first = `enum Mood { CALM WILD SAD }
   type Tie { since: Int }
@@ -114,7 +115,7 @@ async function storedApp() {
 const toPeople = { 'Topic = Club | Person': 'Topic = Person' };
 
 /** The edits, the field, what `@abandon` must state, and a selection that then fails for Ada. */
-test.for<readonly [string, Edits, string, string, string]>([
+const refusedEdits: readonly (readonly [string, Edits, string, string, string])[] = [
   [
     'a property becomes required',
     { 'name: String': 'name: String!' },
@@ -156,7 +157,9 @@ test.for<readonly [string, Edits, string, string, string]>([
     'Person.topics to Club',
     'topics { nodes { ... on Person { id } } }',
   ],
-])('refused: %s', async ([, edits, subject, data, field]) => {
+];
+
+test.for(fewerInCi(3, refusedEdits))('refused: %s', async ([, edits, subject, data, field]) => {
   const [app, next] = [await storedApp(), edited(edits)];
   const acceptance = `extend schema @abandon(data: "${data}")`;
   const { findings, usable } = await app.deploy(next);
@@ -188,7 +191,7 @@ test('an association without an inverse is refused if it leads to a former type'
   ]);
 });
 
-test.for<readonly [string, Edits, string]>([
+const acceptedEdits: readonly (readonly [string, Edits, string])[] = [
   ['a required property has a default', { 'name: String': 'name: String! @default(value: "")' }, 'name'],
   ['a constraint is tighter', { 'name: String': 'name: String @constraint(maxLength: 1)' }, 'name'],
   ['values can be converted', { 'age: String': 'age: Int', 'since: Int': 'since: Boolean' }, 'age'],
@@ -205,7 +208,9 @@ test.for<readonly [string, Edits, string]>([
     { 'type Club': 'type Pet @entity { name: String! owner: Person! } type Club' },
     'id',
   ],
-])('accepted: %s', async ([, edits, field]) => {
+];
+
+test.for(fewerInCi(3, acceptedEdits))('accepted: %s', async ([, edits, field]) => {
   const app = await storedApp();
   expect((await app.deploy(edited(edits))).usable).toBe(true);
   expect(await app.reads(field)).toBe(true);

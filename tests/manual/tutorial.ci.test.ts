@@ -13,6 +13,7 @@ import { browserOn } from './copied-app.ts';
 import { newMachine, stepMsMax, systemPath, type Machine, type Terminal } from './machine.ts';
 import { describePage, type Page } from './page.ts';
 import { edits, pinned, submit, tutorial } from './tutorial-app.ts';
+import { isTierOfCi } from '#tests/support/tiers.ts';
 
 const patiently = { timeout: stepMsMax };
 
@@ -200,6 +201,8 @@ describePage('docs/tutorial.md', (page) => {
     await reader.becomeOperator(ada);
     await reader.killLeader(cluster, ada, bob);
   });
+
+  if (isTierOfCi) return page.notRun('the full run follows the tutorial with pnpm too', 'pnpm init');
 
   test('ends with the same app with pnpm', async () => {
     const tools = join(dirname((await sharedPackage()).file), 'pnpm');

@@ -16,8 +16,9 @@ vi.mock('#server/gateway/context/time-slices.ts', async (original) => {
 refuseMemoryAtRandom();
 
 // These seeds have every kind between them. After a change of the draws, choose others by what a run of new seeds prints.
+// Shorter runs take the first ones, so the second is the newest, which may draw every feature.
 const seeds = [
-  9, 2, 3, 17, 468, 928, 1000, 1106, 2001, 2003, 3007, 4000, 4001, 6000, 7001, 8000, 9001, 10_000, 12_005, 13_000,
-  14_001,
+  9, 14_001, 2, 3, 17, 468, 928, 1000, 1106, 2001, 2003, 3007, 4000, 4001, 6000, 7001, 8000, 9001, 10_000, 12_005,
+  13_000,
 ];
 testSeeds({ seeds: seeds.slice(0, scaled(seeds.length)), haveEveryKind: isFullLength });

@@ -107,6 +107,8 @@ if (isFullLength && chosen === undefined)
   });
 
 function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (graph: Graph) => unknown): void {
+  // Only a run of full length asks which features are left.
+  if (!isFullLength) return;
   const answer = features.size > 0 && answerOf(graph);
   for (const [name, without] of features)
     if (!isDeepStrictEqual(answerOf(graph.under(without(graph.app))), answer)) features.delete(name);

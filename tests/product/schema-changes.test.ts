@@ -20,6 +20,7 @@ import { write } from './model/writes.ts';
 import { findingsAt } from './site/acceptance.ts';
 import { typedOperation } from './site/documents.ts';
 import { schemaOfVersion, writeVersion } from './site/version-files.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const { CHANGES_SEED: chosen, CHANGES_SEEDS: count, CHANGES_ONLY: only } = process.env;
 const seeds = Array.from(
@@ -39,7 +40,7 @@ const outcomes = [
 ] as const;
 const unseen = new Set<string>([...Object.keys(edits), ...outcomes]);
 
-test.for(seeds)('seed %i', async (seed) => {
+test.for(fewerInCi(2, seeds))('seed %i', async (seed) => {
   const history = await History.begin(new Draws(seed, 0));
   for (let nth = 1; nth <= Number(only ?? changesPerSeed); nth++) await history.change(new Draws(seed, nth), nth);
 });

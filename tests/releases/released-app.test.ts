@@ -40,6 +40,7 @@ import { emails, guide, longPaper, paper } from '#tests/support/stored-data/fixt
 import { largeScanSide, sides } from '#tests/support/stored-data/fixture-gallery.ts';
 import { readReminders, reminders, setReminder } from '#tests/support/stored-data/fixture-reminders.ts';
 import { messagesOfHall, roomsQuery, type Rooms } from '#tests/support/stored-data/fixture-rooms.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
 
@@ -64,7 +65,7 @@ async function fromBackup(fixture: DataFixture): Promise<TestCluster> {
   return await startSteadyCluster({ nodes: 1, data, env: envOf(fixture) });
 }
 
-describe.each([
+const sources = [
   ['data folder of 0.2.1', 'accounts', fromFolder],
   ['backup file of 0.2.1', 'accounts', fromBackup],
   ['data folder of 0.3.0', 'archive', fromFolder],
@@ -81,7 +82,9 @@ describe.each([
   ['backup file and archive of 0.8.0', 'jobs', fromBackup],
   ['data folder of 0.9.0', 'rights', fromFolder],
   ['backup file and archive of 0.9.0', 'rights', fromBackup],
-] as const)('the %s', (_, fixture, start) => {
+] as const;
+
+describe.each(fewerInCi(3, sources))('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
     cluster = await start(readFixture(fixture));
@@ -279,32 +282,37 @@ test.each([
   expect(JSON.parse(text)).toMatchObject({ errors: rights.map((right) => expect.stringContaining(right)) });
 });
 
-test.each([
+const exported = [
   ['0.4.0', 'pictures', 707, 36],
   ['0.5.0', 'strict', 712, 63],
   ['0.6.0', 'files', 721, 45],
   ['0.8.0', 'jobs', 692, 97],
   ['0.9.0', 'rights', 693, 101],
-] as const)('the export of %s is imported with its files, texts and jobs', async (_, name, entities, associations) => {
-  const fixture = readFixture(name);
-  const cluster = await startSteadyCluster({ nodes: 1, env: envOf(fixture) });
-  onTestFinished(() => cluster.stop());
-  const { url, options } = await cluster.leader();
-  const token = await operatorToken(options.secret);
-  const file = join(testFolder(), 'export.jsonl.gz');
-  cpSync(fixture.export, file);
-  vi.stubEnv('INSTAFACE_TOKEN', token);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const summary = await importGraph({ urls: [url], file, onProgress: () => {} });
-  expect(summary).toMatchObject({ entities, associations });
-  const read = <Data>(query: string) => askUntilAnswered<Data>(url, query, {}, bearing(token));
-  const query = '{ album(title: "Coast") { rating } essay(title: "Open") { body } gallery(name: "Hall") { poster } }';
-  const answer = await read<{ gallery: { poster: string } }>(query);
-  expect(answer).toMatchObject({ album: { rating: 3.5 }, essay: { body: longText } });
-  const poster = await (await fetch(`${url}/${answer.gallery.poster}`)).bytes();
-  expect((await sharp(poster).metadata()).width).toBe(sides.poster);
-  if (name === 'pictures' || name === 'strict') return;
-  const { binder } = await read<{ binder: { papers: readonly string[] } }>('{ binder(name: "Trip") { papers } }');
-  expect(await (await fetch(`${url}/${binder.papers[0]}`)).text()).toBe(await paper.text());
-  if (name !== 'files') expect(await readReminders(url, bearing(token))).toEqual(reminders);
-});
+] as const;
+
+test.each(fewerInCi(4, exported))(
+  'the export of %s is imported with its files, texts and jobs',
+  async (_, name, entities, associations) => {
+    const fixture = readFixture(name);
+    const cluster = await startSteadyCluster({ nodes: 1, env: envOf(fixture) });
+    onTestFinished(() => cluster.stop());
+    const { url, options } = await cluster.leader();
+    const token = await operatorToken(options.secret);
+    const file = join(testFolder(), 'export.jsonl.gz');
+    cpSync(fixture.export, file);
+    vi.stubEnv('INSTAFACE_TOKEN', token);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const summary = await importGraph({ urls: [url], file, onProgress: () => {} });
+    expect(summary).toMatchObject({ entities, associations });
+    const read = <Data>(query: string) => askUntilAnswered<Data>(url, query, {}, bearing(token));
+    const query = '{ album(title: "Coast") { rating } essay(title: "Open") { body } gallery(name: "Hall") { poster } }';
+    const answer = await read<{ gallery: { poster: string } }>(query);
+    expect(answer).toMatchObject({ album: { rating: 3.5 }, essay: { body: longText } });
+    const poster = await (await fetch(`${url}/${answer.gallery.poster}`)).bytes();
+    expect((await sharp(poster).metadata()).width).toBe(sides.poster);
+    if (name === 'pictures' || name === 'strict') return;
+    const { binder } = await read<{ binder: { papers: readonly string[] } }>('{ binder(name: "Trip") { papers } }');
+    expect(await (await fetch(`${url}/${binder.papers[0]}`)).text()).toBe(await paper.text());
+    if (name !== 'files') expect(await readReminders(url, bearing(token))).toEqual(reminders);
+  },
+);

@@ -22,6 +22,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { copyProgram } from '#tests/support/stored-data/program-copy.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { fewerInCi } from '#tests/support/tiers.ts';
 
 /** All statuses, also those whose authors have been deleted. */
 const statuses = {
@@ -38,7 +39,7 @@ const statuses = {
   rights: 631,
 } as const;
 
-describe.each(fixtureNames)('the data of %s', (name) => {
+describe.each(fewerInCi(2, fixtureNames))('the data of %s', (name) => {
   const fixture = readFixture(name);
   const { entities: photos } = fixture.contents;
 

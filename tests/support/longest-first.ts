@@ -10,6 +10,9 @@ const longFiles = [
   'tests/simulation/cluster/cluster-simulation.test.ts',
   'tests/processes/large-queries.test.ts',
   'tests/databases/product.test.ts',
+  'tests/integration/heap-estimates.test.ts',
+  'tests/product/schema-changes.test.ts',
+  'tests/manual/tutorial.ci.test.ts',
 ];
 
 /** In a new clone, Vitest starts the largest files first. The longest tests have small files, and would run alone at the end. */

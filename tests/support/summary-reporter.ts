@@ -48,7 +48,7 @@ function failuresOf(module: TestModule): readonly string[] {
 /** Includes the time to load the file, in which many suites start their servers. */
 function timeLine(module: TestModule): string {
   const { collectDuration, duration } = module.diagnostic();
-  return `${((collectDuration + duration) / 1000).toFixed(0).padStart(5)} s  ${module.relativeModuleId}`;
+  return `${((collectDuration + duration) / 1000).toFixed(1).padStart(7)} s  ${module.relativeModuleId}`;
 }
 
 /** The beginning of the message, which for a random test has its seed, and the same of its cause. */

@@ -4,8 +4,14 @@ import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
 import { repetitionsMax, stepsIn } from './path-steps.ts';
 
+const repeatedIn = new WeakMap<App, ReadonlySet<string>>();
+
 /** The fields that a rule repeats. */
 export function repeatedFields(app: App): ReadonlySet<string> {
+  return repeatedIn.getOrInsertComputed(app, findRepeatedFields);
+}
+
+function findRepeatedFields(app: App): ReadonlySet<string> {
   const fields = new Set<string>();
   withRules((rule = []) => {
     const paths = rule.flatMap(partsOfStatement).flatMap((part) => part.inherits?.path ?? part.paths);

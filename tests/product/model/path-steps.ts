@@ -41,7 +41,14 @@ interface Step {
   readonly where: Condition | undefined;
 }
 
-export function stepsIn(path: string): Step[] {
+/** The model asks for the same few paths millions of times. */
+const stepsOfPaths = new Map<string, readonly Step[]>();
+
+export function stepsIn(path: string): readonly Step[] {
+  return stepsOfPaths.getOrInsertComputed(path, parsePath);
+}
+
+function parsePath(path: string): readonly Step[] {
   return path.split('.').flatMap((step) => {
     const [field = '', condition = ''] = step.split(/[()]/);
     return ['self', 'target', 'everybody', 'signedIn'].includes(field)
