@@ -20,7 +20,7 @@ const content = (ofPhoto: string, ofClip: string): string => `union Content = Ph
   type Photo @entity { url: String ${ofPhoto} }
   type Clip @entity { url: String ${ofClip} }`;
 const reports = 'reports: [Report!]! @association(of: "content")';
-const works = (ofPerson: string): string => `interface Work { author: Person }
+const works = (ofPerson: string): string => `interface Work { author: Person @deprecated }
   type Song implements Work @entity
   type Poem implements Work @entity { author: Person @deprecated }
   type Person @entity { name: String ${ofPerson} }`;

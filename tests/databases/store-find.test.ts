@@ -125,7 +125,8 @@ await describeEveryStore('a search by words', (databases) => {
     await engine.open();
     const [first, ...last] = [
       sql`update entity_word set word = ${'@adaʼs@'} where word = ${'@ada@'}`,
-      sql`delete from migration where name like ${'tags %'}`,
+      // That version has recorded none of today's migrations.
+      sql`delete from migration`,
     ].map((query) => statementOf(engine.db, query));
     expect(await engine.write({ first: first ?? expect.fail(), rows: [], last })).not.toBeNull();
     await engine.close();
@@ -134,7 +135,6 @@ await describeEveryStore('a search by words', (databases) => {
     const count = (text: string) =>
       ask(store, { kind: 'count-found', type: 'Photo', text, isNear: false, ofPosts: true });
     const one = { kind: 'number', value: 1 };
-    expect(await count('#boat')).toEqual(one);
     await expect.poll(() => count('@ada')).toEqual(one);
     expect([await count('#boat'), await count('by'), await count('@adaʼs')]).toEqual([one, one, { ...one, value: 0 }]);
   });

@@ -31,12 +31,4 @@ export class RollingCluster extends TestCluster {
       await afterEach(next);
     }
   }
-
-  /** Stops all nodes before it starts the first new one, as an operator does who skips a release. */
-  async replaceAll(change: (options: NodeProcessOptions) => NodeProcessOptions): Promise<void> {
-    await Promise.all(this.#running.map((node) => node.stop(stopMsMax)));
-    for (const [at, { options }] of this.#running.entries()) this.#running[at] = new NodeProcess(change(options));
-    for (const node of this.#running) node.start();
-    await this.waitUntilReady();
-  }
 }
