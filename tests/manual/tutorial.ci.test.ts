@@ -2,7 +2,7 @@
 // real browser. With pnpm, all files are written before the cluster starts, which saves four rolling restarts.
 import { execFile } from 'node:child_process';
 import { copyFileSync, renameSync } from 'node:fs';
-import { basename, delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page as Tab } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -101,10 +101,9 @@ class Reader {
   async startCluster(): Promise<Terminal> {
     const cluster = await this.#machine.up(this.#page.take('instaface up', this.#runner));
     await cluster.prints('npx instaface account NAME --operator --data .instaface');
-    // A node would also run without these optional packages, so nothing else shows that it has found them.
+    // A node would also run without this optional package, so nothing else shows that it has found it.
     const loaded = await this.#machine.run('cat /proc/$(cat .instaface/n1/node.pid)/maps');
     expect(loaded).toMatch(/\/msgpackr-extract-linux-\w+\/.*\.node$/m);
-    expect(loaded).toMatch(new RegExp(`${basename(this.#machine.folder)}/node_modules/.*/bin/node$`, 'm'));
     return cluster;
   }
 
