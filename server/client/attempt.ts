@@ -4,6 +4,7 @@ import type { ClientOptions } from './client-options.ts';
 import { reportOf, type Connection } from './connection.ts';
 import type { Receive } from './download.ts';
 import { failure, type GraphResult, type GraphResultError } from './operations.ts';
+import { overHttp1 } from './over-http1.ts';
 import { postFile, type HttpAnswer } from './post-file.ts';
 import type { Tokens } from './tokens.ts';
 import { checkPath, uploadOf, watchTransfer, type FileUpload } from './uploads.ts';
@@ -117,6 +118,7 @@ async function post(
     const response = await fetch(url, {
       ...(receive ? { method: 'GET' } : { method: 'POST', body }),
       ...sending,
+      ...overHttp1(),
       keepalive,
     });
     return await (receive && response.ok ? receive(response, waitOn) : resultOf(response, connection));

@@ -1,5 +1,6 @@
 import { kindOf } from './operation-kind.ts';
 import { type GraphResult, type GraphResultError, isTransient } from './operations.ts';
+import { openSocket } from './over-http1.ts';
 import { TokenRefusals } from './token-refusals.ts';
 
 /** What a node says about itself in `extensions.instaface`, and in each acknowledgement and pong of a WebSocket. */
@@ -312,7 +313,7 @@ export class Connection {
       const message = 'live queries and subscriptions need WebSocket: use Node 26, or set globalThis.WebSocket';
       return this.#endAll((sink) => sink.error([{ message, extensions: { code: 'BAD_INPUT' } }]));
     }
-    const socket = new WebSocket(`${this.origin.replace(/^http/, 'ws')}/graphql`, 'graphql-transport-ws');
+    const socket = openSocket(`${this.origin.replace(/^http/, 'ws')}/graphql`, 'graphql-transport-ws');
     const isMine = (): boolean => attempt === this.#attempt;
     this.#socket = socket;
     this.#socketHolder = holderOf(token);

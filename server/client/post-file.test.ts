@@ -14,7 +14,7 @@ test("an upload is free of Node's limit of five minutes", async () => {
   await client.sendFile(Uint8Array.of(1));
   const usual: { dispatch(options: object): boolean } = Reflect.get(
     globalThis,
-    Symbol.for('undici.globalDispatcher.1'),
+    Symbol.for('undici.globalDispatcher.2'),
   );
   const dispatch = vi.spyOn(usual, 'dispatch');
   await client.sendFile(Uint8Array.of(1));

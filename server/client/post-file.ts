@@ -1,4 +1,5 @@
 /** Sends the bytes of an upload. Browsers, Node and React Native differ in how they report its progress. */
+import { overHttp1 } from './over-http1.ts';
 
 export interface UploadProgress {
   /** How many bytes have left the program. It begins at 0 again if the file is sent to another node. */
@@ -58,24 +59,14 @@ function postByXhr(url: string, content: Upload['content'], { headers, signal, r
   });
 }
 
-/** What executes the requests of Node's `fetch`. It is part of the library undici. */
-interface Dispatcher {
-  dispatch(options: object, handler: unknown): boolean;
-}
-
 /** Further options for the `fetch` of Node. Other platforms get none. */
 function optionsForNode(upload: Upload, { headers, report }: Reporting): object {
-  // Node creates its dispatcher when a class of `fetch` is first used.
-  const allHeaders = new Headers(headers);
-  const usual: Dispatcher | undefined = Reflect.get(globalThis, Symbol.for('undici.globalDispatcher.1'));
-  if (usual === undefined) return {};
   // By default Node waits five minutes for an answer, even while bytes still leave. `watchTransfer` limits the wait.
-  const dispatcher: Dispatcher = {
-    dispatch: (options, handler) => usual.dispatch({ ...options, headersTimeout: 0 }, handler),
-  };
-  allHeaders.set('content-length', String(upload.size));
+  const options = overHttp1({ headersTimeout: 0 });
+  if (!('dispatcher' in options)) return {};
+  const allHeaders = { ...headers, 'content-length': String(upload.size) };
   return {
-    dispatcher,
+    ...options,
     // To follow a redirect, Node would keep a copy of the whole file in memory.
     ...(upload.size > copiedBytesMax && { redirect: 'error', window: null }),
     ...(upload.onProgress && { body: partsOf(upload, report), duplex: 'half', headers: allHeaders }),

@@ -1,5 +1,6 @@
 /** What sending a picture or a file needs beyond other requests. */
 import { GraphError } from './operations.ts';
+import { overHttp1 } from './over-http1.ts';
 import type { Upload, UploadProgress } from './post-file.ts';
 
 /** Browsers open six connections to a node. The other two are left for queries, and for `watchTransfer`. */
@@ -85,7 +86,7 @@ export function watchTransfer(
     ticks++;
     const isTooSlow = ticks > 2 * silentTimeoutsMax + bytes / bytesPerTimeoutMin;
     if (isTooSlow || ticks - heardAtTick >= silentTimeoutsMax) return transfer.abort();
-    fetch(`${origin}/health/live`, { method: 'HEAD', mode: 'no-cors', signal: ended.signal }).then(
+    fetch(`${origin}/health/live`, { method: 'HEAD', mode: 'no-cors', signal: ended.signal, ...overHttp1() }).then(
       () => (heardAtTick = ticks),
       () => undefined,
     );
