@@ -25,6 +25,7 @@ import { certificateMistakes } from '#server/cluster/telemetry/health.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { healthChecks, type HealthCheck } from '#server/modules/files/health-checks.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
+import { sizesOfDisk } from '#server/observability/disk-space.ts';
 import { backupStateAt, describeBackup } from './backup-state.ts';
 
 const answerMsMax = 3_000;
@@ -235,7 +236,7 @@ function diskFindings(folder: string, neededBytes: number, facts: DiskFacts): re
 }
 
 async function measureDisk(folder: string): Promise<DiskFacts> {
-  const { bavail, blocks, bsize } = await statfs(folder);
+  const { bytes: totalBytes, freeBytes } = sizesOfDisk(await statfs(folder));
   const path = await mkdtemp(join(folder, '.doctor-'));
   try {
     const file = await open(join(path, 'appends'), 'w');
@@ -252,8 +253,8 @@ async function measureDisk(folder: string): Promise<DiskFacts> {
     }
     times.sort((a, b) => a - b);
     return {
-      freeBytes: bavail * bsize,
-      totalBytes: blocks * bsize,
+      freeBytes,
+      totalBytes,
       syncMsP50: times[syncs / 2] ?? 0,
       syncMsMax: times.at(-1) ?? 0,
     };

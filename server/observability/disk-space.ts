@@ -1,5 +1,5 @@
 /** The free space of a disk, and how much of it a node needs. */
-import { statfsSync, statSync } from 'node:fs';
+import { statfsSync, statSync, type StatsFs } from 'node:fs';
 import { dirname } from 'node:path';
 
 export interface DiskSpace {
@@ -17,15 +17,18 @@ export interface DiskSpace {
 const floorBytesMax = 64 * 2 ** 20;
 const neededPerFloor = 1.25;
 
+/** Reads an answer of `statfs`. It counts blocks of `frsize`. In a folder that Docker Desktop shares, `bsize` is 256 times that. */
+export function sizesOfDisk({ bavail, blocks, ffree, files, frsize }: StatsFs): Pick<DiskSpace, 'bytes' | 'freeBytes'> {
+  // File systems without a limit on files report no free ones, out of 0. On macOS, exFAT reports none out of 1.
+  return { bytes: blocks * frsize, freeBytes: files > 1 && ffree === 0 ? 0 : bavail * frsize };
+}
+
 /** Measures the disk on which a folder is, or would be created. Null if the system does not tell. */
 export function measureDisk(folder: string): DiskSpace | null {
   try {
-    const { bavail, blocks, bsize, ffree, files } = statfsSync(folder);
-    if (blocks === 0) return null;
-    const bytes = blocks * bsize;
+    const { bytes, freeBytes } = sizesOfDisk(statfsSync(folder));
+    if (bytes === 0) return null;
     const floorBytes = Math.min(bytes / 16, floorBytesMax);
-    // File systems without a limit on files report 0 for both.
-    const freeBytes = files > 0 && ffree === 0 ? 0 : bavail * bsize;
     return { device: statSync(folder).dev, bytes, freeBytes, floorBytes, neededBytes: floorBytes * neededPerFloor };
   } catch (error) {
     const isMissing = error instanceof Error && 'code' in error && error.code === 'ENOENT';

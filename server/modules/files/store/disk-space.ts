@@ -1,6 +1,7 @@
 import { stat, statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Config } from '#server/config/config.ts';
+import { sizesOfDisk } from '#server/observability/disk-space.ts';
 
 /** Files leave a third of a disk free for the log and the database, or this much of a larger disk. */
 const reserveBytesMax = 2 ** 30;
@@ -60,10 +61,10 @@ export class DiskSpace {
 async function diskOf(folder: string | undefined): Promise<Disk> {
   if (folder === undefined) return unlimited;
   try {
-    const [{ bavail, blocks, bsize }, { dev }] = await Promise.all([statfs(folder), stat(folder)]);
-    if (blocks === 0) return unlimited;
-    const reserveBytes = Math.min((blocks * bsize) / 3, reserveBytesMax);
-    const roomBytes = bavail * bsize - reserveBytes;
+    const [{ bytes, freeBytes }, { dev }] = await Promise.all([statfs(folder).then(sizesOfDisk), stat(folder)]);
+    if (bytes === 0) return unlimited;
+    const reserveBytes = Math.min(bytes / 3, reserveBytesMax);
+    const roomBytes = freeBytes - reserveBytes;
     return { device: dev, roomBytes, isLow: roomBytes < Math.min(reserveBytes, lowBytes) };
   } catch (error) {
     // The first upload creates the folder.
