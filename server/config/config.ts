@@ -129,6 +129,8 @@ export interface Config {
     readonly ratio: number;
     readonly ignoresParent?: true;
     readonly protocol?: 'http/json' | 'http/protobuf';
+    /** All `OTEL_…` variables. They may hold secrets. */
+    readonly variables: Readonly<Record<string, string | undefined>>;
   } | null;
 }
 

@@ -82,8 +82,11 @@ describe('a configuration', () => {
     const endpoint = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://user:pass@127.0.0.1:4318' };
     expect(read().traces).toBe(null);
     expect(read({}, { OTEL_TRACES_SAMPLER_ARG: '0.5' }).traces).toBe(null);
-    expect(read({}, endpoint).traces).toEqual({ ratio: 1 });
-    expect(read({}, { ...endpoint, OTEL_TRACES_SAMPLER_ARG: '0.25' }).traces).toEqual({ ratio: 0.25 });
+    expect(read({}, endpoint).traces).toEqual({ ratio: 1, variables: endpoint });
+    expect(read({}, { ...endpoint, OTEL_TRACES_SAMPLER_ARG: '0.25' }).traces).toEqual({
+      ratio: 0.25,
+      variables: { ...endpoint, OTEL_TRACES_SAMPLER_ARG: '0.25' },
+    });
     expect(read({}, { ...endpoint, OTEL_SDK_DISABLED: 'true' }).traces).toBe(null);
     expect(JSON.stringify(describeConfig(read({}, endpoint)))).not.toContain('pass');
     expect(read({}, { ...endpoint, OTEL_TRACES_SAMPLER_ARG: '2' }).ignored).toEqual([
@@ -237,6 +240,7 @@ describe('a configuration that cannot be used', () => {
     [{}, { DATABASE_URL: 'mysql://a@b/c?tls=off&ssl-mode=REQUIRED' }, ['both tls and ssl-mode']],
     [{}, { DATABASE_URL: 'mysql://a@10.0.0.2/b?ssl-mode=VERIFY_IDENTITY' }, ['the name in its certificate']],
     [{}, { REDIS_URL: 'redis://a?ssl=true' }, ['REDIS_URL', 'unknown parameter ssl', 'rediss://']],
+    [{}, { REDIS_URL: 'rediss://:50%off@a' }, ['REDIS_URL', 'write % as %25']],
     [{}, { REDIS_URL: 'redis://a/graph' }, ['REDIS_URL', 'number of a database']],
     [{}, { REDIS_URL: 'redis://a/1?db=2' }, ['REDIS_URL', 'db has no effect']],
     [{ jobs: 'no' }, {}, ['--jobs', '1 or 0']],

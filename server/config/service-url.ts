@@ -47,7 +47,7 @@ export function sqliteUrlOf(file: string): string {
 
 /** Why a text is not a valid `databaseUrl`; null if it is valid. Never repeats the text, which may hold a password. */
 function databaseUrlProblem(text: string): string | null {
-  if (!isDecodable(text)) return 'it has a percent sign without a code: write % as %25';
+  if (!isDecodable(text)) return barePercent;
   if (text.startsWith('sqlite:'))
     return text.length > 'sqlite:'.length ? null : 'sqlite: is followed by the path of a file';
   const url = URL.parse(text);
@@ -108,6 +108,10 @@ function parametersProblem({ searchParams }: URL, known: readonly string[], advi
   return twice === undefined ? null : `it has the parameter ${twice} twice`;
 }
 
+export const barePercent = 'it has a percent sign without a code: write % as %25';
+
+export const hasDecodableUser = ({ password, username }: URL): boolean => isDecodable(`${username}:${password}`);
+
 function isDecodable(text: string): boolean {
   try {
     decodeURIComponent(text);
@@ -140,6 +144,7 @@ function redisUrlProblem(text: string, { mayBePlain }: { readonly mayBePlain: bo
   // If the password was cut at such a character, the real host comes after it.
   const cut = `${url.pathname}${url.hash}${[...url.searchParams.keys()].join()}`.includes('@') ? unencoded(text) : null;
   if (cut !== null) return cut;
+  if (!hasDecodableUser(url)) return barePercent;
   if (!/^\/?\d*$/.test(url.pathname)) return 'its path is not the number of a database';
   // ioredis would take any other text for database 0.
   if (!/^\d*$/.test(url.searchParams.get('db') ?? '')) return 'its parameter db is not the number of a database';

@@ -9,7 +9,15 @@ import { expect, test } from 'vitest';
 import { readConfig } from './read-config.ts';
 
 const endpoint = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318' };
-const read = (env: Readonly<Record<string, string>>) => readConfig({ flags: { id: 'n1' }, env }).traces;
+
+/** The settings apart from the variables, which must all be passed on. */
+function read(env: Readonly<Record<string, string>>) {
+  const { traces } = readConfig({ flags: { id: 'n1' }, env: { ...env, INSTAFACE_LOG_LEVEL: 'info' } });
+  if (traces === null) return null;
+  const { variables, ...settings } = traces;
+  expect(variables).toEqual(env);
+  return settings;
+}
 
 test.each([
   ['always_on', { ratio: 1, ignoresParent: true }],
@@ -44,18 +52,19 @@ test.each([
   ['OTEL_SDK_DISABLED', 'yes', 'true, false'],
 ])('%s=%s is ignored, and reported', (name, value, allowed) => {
   const { traces, ignored } = readConfig({ flags: { id: 'n1' }, env: { ...endpoint, [name]: value } });
-  expect(traces).toEqual({ ratio: 1 });
+  expect(traces).toEqual({ ratio: 1, variables: { ...endpoint, [name]: value } });
   expect(ignored).toEqual([expect.stringContaining(`${name} is "${value}", which is ignored; allowed: ${allowed}`)]);
 });
 
 test('the argument of a sampler that is ignored is ignored too', () => {
   const sampler = { OTEL_TRACES_SAMPLER: 'jaeger_remote', OTEL_TRACES_SAMPLER_ARG: 'endpoint=http://127.0.0.1:14250' };
   const { traces, ignored } = readConfig({ flags: { id: 'n1' }, env: { ...endpoint, ...sampler } });
-  expect([traces, ignored.length]).toEqual([{ ratio: 1 }, 1]);
+  expect([traces, ignored.length]).toEqual([{ ratio: 1, variables: { ...endpoint, ...sampler } }, 1]);
 });
 
 test('an address that cannot be one is refused', () => {
   expect(() => read({ OTEL_EXPORTER_OTLP_ENDPOINT: 'collector:4317' })).toThrow('it is not an http or https URL');
+  expect(() => read({ OTEL_EXPORTER_OTLP_ENDPOINT: 'http://me:50%off@127.0.0.1' })).toThrow('write % as %25');
 });
 
 test('without traces, nothing about them is reported', () => {

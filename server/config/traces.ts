@@ -1,5 +1,6 @@
 import type { Config } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
+import { barePercent, hasDecodableUser } from './service-url.ts';
 
 type Traces = NonNullable<Config['traces']>;
 
@@ -17,7 +18,7 @@ const defaultSampler = 'parentbased_traceidratio';
 const protocols = ['http/json', 'http/protobuf'] as const;
 
 /**
- * Reads the standard OpenTelemetry variables that decide whether and how traces are delivered. The libraries read the others themselves:
+ * Reads the standard OpenTelemetry variables that decide whether and how traces are delivered. The libraries get all of them, and read
  * where to send traces, with what headers, and as what service. As the specification demands, a value that is invalid or not supported is
  * reported and counts as not given. Only for URLs it leaves the choice: an invalid one is refused, since all traces would be lost.
  */
@@ -29,14 +30,19 @@ export function readTraces(source: ConfigSource): Config['traces'] {
   );
   const isOn = exporter === null ? endpoints.length > 0 : exporter === 'otlp';
   if (!isOn) return null;
-  for (const endpoint of endpoints)
-    if (!/^https?:$/.test(URL.parse(endpoint.text)?.protocol ?? ''))
-      // It may hold a password.
-      source.refuseSilently(endpoint, 'it is not an http or https URL', 'one such as http://127.0.0.1:4318');
+  for (const endpoint of endpoints) {
+    const url = URL.parse(endpoint.text);
+    // It may hold a password.
+    const refuse = (why: string): void => source.refuseSilently(endpoint, why, 'one such as http://127.0.0.1:4318');
+    if (url === null || !/^https?:$/.test(url.protocol)) refuse('it is not an http or https URL');
+    else if (!hasDecodableUser(url)) refuse(barePercent);
+  }
   const attributes = source.variable('OTEL_RESOURCE_ATTRIBUTES');
   if (attributes !== null && !isListOfPairs(attributes.text))
     source.ignore(attributes, 'key=value,key=value, with %2C and %3D for `,` and `=` in a value');
-  return Object.freeze({ ...readSampler(source), ...readProtocol(source) });
+  const names = Object.keys(source.env).filter((name) => name.startsWith('OTEL_'));
+  const variables = Object.fromEntries(names.map((name) => [name, source.variable(name)?.text]));
+  return Object.freeze({ ...readSampler(source), ...readProtocol(source), variables });
 }
 
 function readSampler(source: ConfigSource): Pick<Traces, 'ratio' | 'ignoresParent'> {

@@ -43,6 +43,8 @@ export interface TracingOptions {
   readonly ignoresParent?: true;
   /** Default: `http/json`. */
   readonly protocol?: keyof typeof exporters;
+  /** The `OTEL_…` variables of the node. Those of an embedded graph are not in `process.env`. */
+  readonly variables: NodeJS.ProcessEnv;
   /** Called when spans could not be delivered. */
   readonly onLost: () => void;
 }
@@ -56,7 +58,7 @@ const exporters = {
 const kinds = { server: SpanKind.SERVER, client: SpanKind.CLIENT, internal: SpanKind.INTERNAL };
 
 /**
- * Delivers traces by OTLP over HTTP. The libraries read from the environment where to send them (`OTEL_EXPORTER_OTLP_ENDPOINT` and related
+ * Delivers traces by OTLP over HTTP. The libraries read from the variables where to send them (`OTEL_EXPORTER_OTLP_ENDPOINT` and related
  * variables) and how the node describes itself (`OTEL_SERVICE_NAME`, `OTEL_RESOURCE_ATTRIBUTES`). At most about 2,000 spans wait; further
  * ones are lost. The libraries are loaded only here, so that a node without traces does not need the memory for them.
  */
@@ -77,15 +79,30 @@ export async function openTracing(options: TracingOptions): Promise<OpenTracing>
     'service.version': version,
   });
   // The later one wins: OTEL_SERVICE_NAME over OTEL_RESOURCE_ATTRIBUTES, and both over the defaults.
-  const given = detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] });
+  const detectors = [resourceAttributesEnvDetector, serviceNameEnvDetector];
   const root = new TraceIdRatioBasedSampler(ratio);
-  const provider = new TracerProvider({
-    resource: defaults.merge(given),
-    sampler: ignoresParent ? root : new ParentBasedSampler({ root }),
-    spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
-  });
+  const provider = withEnvironment(
+    options.variables,
+    () =>
+      new TracerProvider({
+        resource: defaults.merge(detectResources({ detectors })),
+        sampler: ignoresParent ? root : new ParentBasedSampler({ root }),
+        spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
+      }),
+  );
   const tracer = provider.getTracer('instaface', version);
   return { begin: (step) => begin(tracer, step), close: () => close(provider) };
+}
+
+/** The libraries read `process.env` while their objects are made, and offer no way to give them another one. `make` must not wait. */
+function withEnvironment<Made>(variables: NodeJS.ProcessEnv, make: () => Made): Made {
+  const { env } = process;
+  process.env = variables;
+  try {
+    return make();
+  } finally {
+    process.env = env;
+  }
 }
 
 function begin(tracer: Tracer, { name, kind, parent, attributes }: StepBegin): Step {
