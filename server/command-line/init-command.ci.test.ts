@@ -42,6 +42,13 @@ test('an existing app keeps its files and scripts, gets no sample, and is told w
   expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);
 });
 
+test('the schema for clients has no extension, at which the compiler of Relay would crash', () => {
+  const { folder, read } = folderWith({});
+  initCommand(folder);
+  expect(read('instaface.graphql')).toMatch(/^extend schema/m);
+  expect(read('schema.graphql')).not.toMatch(/^extend /m);
+});
+
 test('a new app starts one node, and a cluster that is already there keeps its size', () => {
   const apps = [folderWith({}), folderWith({})] as const;
   mkdirSync(join(apps[1].folder, '.instaface'));

@@ -133,9 +133,12 @@ function withLater(files: readonly ParsedFile[], later: readonly ParsedFile[]): 
   return [...files, ...added.map((file) => ({ ...file, definitions: file.definitions.map(possible) }))];
 }
 
-/** The text of a schema. */
+/** The text of a schema for clients. It lacks lines such as `extend schema @accounts`, at which the compiler of Relay crashes. */
 export function schemaText(document: DocumentNode): string {
-  return `${print(document)}\n`;
+  const definitions = document.definitions.filter(
+    (each) => each.kind !== Kind.SCHEMA_EXTENSION || each.operationTypes?.[0] !== undefined,
+  );
+  return `${print({ ...document, definitions })}\n`;
 }
 
 function filesIn(path: string): readonly string[] {

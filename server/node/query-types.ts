@@ -42,8 +42,10 @@ declare const graphql: initGraphQLTada<{
   introspection: { __schema: InstafaceSchema };
   scalars: ${typesOfScalars(scalarTypesOfFunctions)};
 }>;
+// What a call without fragments infers. With an empty list, the fragments in the text would have no fields.
+type NoFragments = NonNullable<Parameters<typeof graphql>[1]>;
 // @ts-ignore: only the last overload takes every text, and that is the one that counts.
-type DocumentOf<Text extends string> = ReturnType<typeof graphql<Text, []>>;
+type DocumentOf<Text extends string> = ReturnType<typeof graphql<Text, NoFragments>>;
 
 declare global {
   interface InstafaceDocument$<Text extends string> {

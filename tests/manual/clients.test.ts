@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import * as clientExports from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { startApp } from './embedded-app.ts';
 import { read } from './examples.ts';
 import { newMachine, stepMsMax } from './machine.ts';
 import { describePage } from './page.ts';
@@ -24,6 +25,18 @@ function membersOf(file: string, name: string): readonly string[] {
   expect(members, name).not.toEqual([]);
   return members;
 }
+
+test('its query gives a visitor the possible types that Apollo Client needs', async () => {
+  const [query = ''] = /(?<=`)\{ __schema .*?(?=`)/.exec(read('docs/reference/clients.md')) ?? [];
+  const { graph } = await startApp(
+    `type Person @entity(key: "handle") @subject @access(read: ["everybody"]) { handle: String! }`,
+  );
+  const { __schema } = await graph.as(null).query<{ __schema: { types: readonly object[] } }>(query);
+  expect(__schema.types).toContainEqual({
+    name: 'Entity',
+    possibleTypes: expect.arrayContaining([{ name: 'Person' }]) as unknown,
+  });
+});
 
 test('the reference names every export, option and member of the client', () => {
   const exported = [...exportsOf('client.ts'), ...exportsOf('react.ts')];

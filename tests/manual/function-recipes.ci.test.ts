@@ -57,6 +57,21 @@ async function shows<Data>(
   }
 }
 
+test('the fields of a named fragment have their types in a job', { timeout: 300_000 }, async () => {
+  const job = `import type { JobClient } from './instaface.types.ts';
+    export async function greet(_: unknown, client: JobClient) {
+      const { me } = await client.query('{ me { ...Name } } fragment Name on Person { handle }');
+      me?.handle satisfies string | undefined;
+      // @ts-expect-error: it was not selected.
+      me?.id;
+      // @ts-expect-error: there is no such field.
+      await client.query('{ me { ...Name } } fragment Name on Person { hadnle }');
+    }`;
+  const { folder } = await startApp(page.take('type Person @entity'));
+  writeFileSync(join(folder, 'job.mts'), job);
+  await checkTypes(folder);
+});
+
 test('a moderator hides a reported post, and the audit log keeps that', async () => {
   const [withoutPost = ''] = page.take('type Person @entity').split('type Post');
   const { ada, bob, cleo, graph } = await startRecipe('Moderation: reports, hiding and an audit log', {

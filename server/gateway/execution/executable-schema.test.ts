@@ -76,3 +76,11 @@ test.each([
   const entity = { type: 'Land', id: 1, properties: { name: 'Norway' } };
   expect(find(entity, selected, field)).toMatchObject({ code: 'SCHEMA_DIFFERS', message });
 });
+
+test('introspection names no location of a directive that older clients refuse', () => {
+  const resolvers = { Query: { found: () => null, city: () => null, place: () => null } };
+  const schema = executableSchema({ typeDefs, ...declarationsOf(typeDefs), resolvers });
+  const text = JSON.stringify(graphqlSync({ schema, source: '{ __schema { directives { name locations } } }' }));
+  expect(text).toContain('"deprecated","locations":["FIELD_DEFINITION"');
+  expect(text).not.toContain('DIRECTIVE_DEFINITION');
+});

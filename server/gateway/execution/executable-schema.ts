@@ -1,5 +1,6 @@
 import { buildASTSchema, getNamedType, isAbstractType, isObjectType, isScalarType } from 'graphql';
-import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType, GraphQLSchema } from 'graphql';
+import { GraphQLDirective, GraphQLSchema } from 'graphql';
+import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType } from 'graphql';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
 import { locationOf } from '#server/declarations/type-nodes.ts';
@@ -38,7 +39,8 @@ export function executableSchema(options: {
   for (const error of unansweredFields(typeDefs, resolvers, options.functions)) schemaErrors.addError(error);
   schemaErrors.end();
   const references = scalarsOf(modules);
-  const schema = buildASTSchema(typeDefs, { assumeValid: true });
+  const config = buildASTSchema(typeDefs, { assumeValid: true }).toConfig();
+  const schema = new GraphQLSchema({ ...config, directives: config.directives.map(withUsualLocations) });
   for (const type of Object.values(schema.getTypeMap())) {
     if (type.name.startsWith('__')) continue;
     if (isScalarType(type))
@@ -50,6 +52,14 @@ export function executableSchema(options: {
   }
   for (const [type, fields] of Object.entries(resolvers)) checkNames(schema, type, Object.keys(fields));
   return schema;
+}
+
+/** graphql-js 17 allows `@deprecated` on directives. Other clients, such as Python's gql, refuse an introspection that says so. */
+function withUsualLocations(directive: GraphQLDirective): GraphQLDirective {
+  const locations = directive.locations.filter((each) => each !== 'DIRECTIVE_DEFINITION');
+  return locations.length < directive.locations.length
+    ? new GraphQLDirective({ ...directive.toConfig(), locations })
+    : directive;
 }
 
 /** An entity or an event. An object that a function has returned has `__typename` instead. */
