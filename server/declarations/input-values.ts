@@ -26,10 +26,12 @@ export function memberText({ name, value }: ArgumentNode | ObjectFieldNode): str
 const unknownField =
   /^Expected value of type "(?<type>\w+)" not to include unknown field "(?<name>.*?)"(?:, found|\.(?<suggestion> Did you mean .*?\?) Found): .*/s;
 const missingField = /^Expected value of type "(?<type>\w+)" to include required field "(?<name>\w+)", found: .*/s;
+const listForObject = /(?<=^Expected value of type "\w+" to be an object, found: )\[.*/s;
 
-/** If a field is unknown or missing, graphql-js repeats the whole object. This leaves it out, since it may be large or hold a password. */
+/** If a field is unknown or missing, or a list stands for an object, graphql-js repeats the whole value. This leaves it out, since it may be large or hold a password. */
 export function inputMessage({ message }: GraphQLError): string {
   return message
     .replace(unknownField, 'Field "$<name>" is not defined by type "$<type>".$<suggestion>')
-    .replace(missingField, 'Field "$<name>" of type "$<type>" is required, and was not provided.');
+    .replace(missingField, 'Field "$<name>" of type "$<type>" is required, and was not provided.')
+    .replace(listForObject, 'a list.');
 }

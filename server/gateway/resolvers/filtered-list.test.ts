@@ -244,6 +244,12 @@ test('a condition on a property without an index says what it lacks, in a docume
   expect(await messageOf(sorted, { order: { note: 'ASC' } })).toMatch(reason);
 });
 
+test('the error for a list in place of an object does not repeat the list', async () => {
+  const sorted = 'query ($order: PictureOrder) { pictures(orderBy: $order) { totalCount } }';
+  const { errors } = await gateway.execute(sorted, { order: [{ url: 'hush' }] });
+  expect(errors?.[0]?.message).toMatch(/"PictureOrder" to be an object, found: a list\.$/);
+});
+
 test('an index on a list, JSON or an association is a schema error', () => {
   const schema =
     'type Tag @entity { names: [String!] @index data: JSON @index of: Tag @association(type: "of") @index }';

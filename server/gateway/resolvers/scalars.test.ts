@@ -50,3 +50,8 @@ test('a time of any year is written as `toISOString` does it', () => {
   for (let ms = -62_135_596_800_000; ms < 260e12; ms += 314_159_265_359)
     expect(scalars['DateTime']?.coerceOutputValue?.(ms)).toBe(new Date(ms).toISOString());
 });
+
+test('an absent variable is left out of a JSON object, and is null in a list', () => {
+  const literal = parseValue('{ a: $given, b: $absent, c: [$absent] }');
+  expect(scalars['JSON']?.parseLiteral?.(literal, { given: null })).toStrictEqual({ a: null, c: [null] });
+});

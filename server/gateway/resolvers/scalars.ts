@@ -102,7 +102,8 @@ function parseWholeNumber(scalar: string, value: unknown): number {
 
 function parseJsonLiteral(node: ValueNode, variables?: Readonly<Record<string, unknown>> | null): unknown {
   checkNumbers(node);
-  return parseJson(valueFromASTUntyped(node, variables));
+  // An absent variable is left out of an object, and is null in a list, as for typed inputs.
+  return JSON.parse(JSON.stringify(parseJson(valueFromASTUntyped(node, variables)) ?? null));
 }
 
 /** Rejects whole numbers that `valueFromASTUntyped` would round. The recursion is safe, since the depth of a document is bounded. */
