@@ -102,7 +102,8 @@ function usedBytesOf(file: string): number {
 function removeOrphans(backup: string): void {
   // SQLite looks in this order for a folder of temporary files (sqlite.org/tempfiles.html).
   const temporary = process.env['SQLITE_TMPDIR'] ?? process.env['TMPDIR'] ?? '/var/tmp';
-  using database = new DatabaseSync(backup);
+  // A defensive connection ignores the pragma. A journal would need the size of the backup once more.
+  using database = new DatabaseSync(backup, { defensive: false });
   try {
     database.exec('pragma journal_mode = off');
     const removed = Object.entries(orphans)
@@ -224,7 +225,7 @@ function markOfServer(url: string, { timeoutMs }: OpenStoreOptions): Promise<Gra
 const rowsPerCheck = 100;
 
 async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
-  using target = new DatabaseSync(backup);
+  using target = new DatabaseSync(backup, { defensive: false });
   let rowCount = 0;
   // Nobody uses the file before it is complete.
   target.exec('pragma journal_mode = off; pragma synchronous = off; begin');

@@ -181,6 +181,19 @@ describe.runIf(mayMount)('on a full disk', { timeout: 120_000 }, () => {
     await people.expectAt(node);
   });
 
+  test('a node that first starts there tells why it refuses mutations', async () => {
+    const { cluster, leader: node, people } = await startOnSmallDisks(1);
+    await node.stop(10_000);
+    for (const name of readdirSync(node.folder)) rmSync(join(node.folder, name), { recursive: true });
+    const { bavail, frsize } = statfsSync(node.folder);
+    writeFileSync(join(node.folder, 'ballast'), Buffer.alloc(bavail * frsize - 2 ** 20));
+    node.start();
+    await expect.poll(() => people.add(node), patiently).toBe('DISK_FULL');
+    free(node);
+    await cluster.waitUntilReady(patiently.timeout);
+    await expect.poll(() => people.add(node), patiently).toBe('done');
+  });
+
   test('copies of the pages leave the space that the node needs', async () => {
     const [dataFolder, pages] = [testFolder(), testFolder()];
     mountSmall(dataFolder);

@@ -497,7 +497,9 @@ export class LeaderQueue {
 
   #late(pending: PendingCommand): CommandAnswer {
     this.#forget(pending);
-    const { raftStatus, storeReads } = this.#options;
+    const { fullDisks, raftStatus, storeReads } = this.#options;
+    // At a first start on a full disk, the database has no tables from which a command could be prepared.
+    if (pending.state === 'preparing' && fullDisks.refusesWrites) return this.#rejection(diskFull());
     if (pending.state === 'preparing' && storeReads.isUnavailable)
       return {
         kind: 'rejected',
