@@ -252,12 +252,7 @@ async function measureDisk(folder: string): Promise<DiskFacts> {
       await file.close();
     }
     times.sort((a, b) => a - b);
-    return {
-      freeBytes,
-      totalBytes,
-      syncMsP50: times[syncs / 2] ?? 0,
-      syncMsMax: times.at(-1) ?? 0,
-    };
+    return { freeBytes, totalBytes, syncMsP50: times[syncs / 2] ?? 0, syncMsMax: times.at(-1) ?? 0 };
   } finally {
     await rm(path, { recursive: true, force: true });
   }

@@ -1,3 +1,4 @@
+import type { TracingOptions } from '#server/observability/tracing.ts';
 import type { ModuleSwitches } from './module-settings.ts';
 import type { limitSettings, timingSettings } from './number-settings.ts';
 
@@ -121,17 +122,8 @@ export interface Config {
   readonly logLevel: LogLevel;
   /** A line for the log about each value that is ignored. */
   readonly ignored: readonly string[];
-  /**
-   * How traces are delivered; null: no traces. `ratio`: the share of traces that is kept. `ignoresParent`: the share also applies to traces
-   * that began elsewhere. Otherwise the flag in their `traceparent` decides. `protocol`: default `http/json`.
-   */
-  readonly traces: {
-    readonly ratio: number;
-    readonly ignoresParent?: true;
-    readonly protocol?: 'http/json' | 'http/protobuf';
-    /** All `OTEL_…` variables. They may hold secrets. */
-    readonly variables: Readonly<Record<string, string | undefined>>;
-  } | null;
+  /** How traces are delivered; null: no traces. */
+  readonly traces: Pick<TracingOptions, 'ratio' | 'ignoresParent' | 'protocol' | 'variables'> | null;
 }
 
 /** The configuration cannot be used. Every problem is named at once, each with its variable, its value and what is allowed. */

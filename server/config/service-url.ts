@@ -47,7 +47,8 @@ export function sqliteUrlOf(file: string): string {
 
 /** Why a text is not a valid `databaseUrl`; null if it is valid. Never repeats the text, which may hold a password. */
 function databaseUrlProblem(text: string): string | null {
-  if (!isDecodable(text)) return barePercent;
+  const percent = percentProblem(text);
+  if (percent !== null) return percent;
   if (text.startsWith('sqlite:'))
     return text.length > 'sqlite:'.length ? null : 'sqlite: is followed by the path of a file';
   const url = URL.parse(text);
@@ -108,16 +109,12 @@ function parametersProblem({ searchParams }: URL, known: readonly string[], advi
   return twice === undefined ? null : `it has the parameter ${twice} twice`;
 }
 
-export const barePercent = 'it has a percent sign without a code: write % as %25';
-
-export const hasDecodableUser = ({ password, username }: URL): boolean => isDecodable(`${username}:${password}`);
-
-function isDecodable(text: string): boolean {
+export function percentProblem(text: string): string | null {
   try {
     decodeURIComponent(text);
-    return true;
+    return null;
   } catch {
-    return false;
+    return 'it has a percent sign without a code: write % as %25';
   }
 }
 
@@ -144,7 +141,6 @@ function redisUrlProblem(text: string, { mayBePlain }: { readonly mayBePlain: bo
   // If the password was cut at such a character, the real host comes after it.
   const cut = `${url.pathname}${url.hash}${[...url.searchParams.keys()].join()}`.includes('@') ? unencoded(text) : null;
   if (cut !== null) return cut;
-  if (!hasDecodableUser(url)) return barePercent;
   if (!/^\/?\d*$/.test(url.pathname)) return 'its path is not the number of a database';
   // ioredis would take any other text for database 0.
   if (!/^\d*$/.test(url.searchParams.get('db') ?? '')) return 'its parameter db is not the number of a database';
@@ -157,7 +153,7 @@ function redisUrlProblem(text: string, { mayBePlain }: { readonly mayBePlain: bo
     Object.entries(inAddress).find(([name, part]) => part !== '' && url.searchParams.has(name)) ?? [];
   if (overridden !== undefined) return `its parameter ${overridden} has no effect beside what stands before the "?"`;
   const advice = `begin with rediss:// for TLS. Known are ${redisParameters.join(', ')}`;
-  const problem = parametersProblem(url, redisParameters, advice);
+  const problem = percentProblem(`${url.username}:${url.password}`) ?? parametersProblem(url, redisParameters, advice);
   if (problem !== null || mayBePlain || url.protocol === 'rediss:' || isLoopback(hostOf(url))) return problem;
   return 'its server is on another machine, and the link is not encrypted: begin with rediss://, or set REDIS_TLS=off if nobody else can listen on that network';
 }

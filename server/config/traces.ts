@@ -1,6 +1,6 @@
 import type { Config } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
-import { barePercent, hasDecodableUser } from './service-url.ts';
+import { percentProblem } from './service-url.ts';
 
 type Traces = NonNullable<Config['traces']>;
 
@@ -18,7 +18,7 @@ const defaultSampler = 'parentbased_traceidratio';
 const protocols = ['http/json', 'http/protobuf'] as const;
 
 /**
- * Reads the standard OpenTelemetry variables that decide whether and how traces are delivered. The libraries get all of them, and read
+ * Reads the standard OpenTelemetry variables that decide whether and how traces are delivered. The libraries read the others themselves:
  * where to send traces, with what headers, and as what service. As the specification demands, a value that is invalid or not supported is
  * reported and counts as not given. Only for URLs it leaves the choice: an invalid one is refused, since all traces would be lost.
  */
@@ -31,17 +31,14 @@ export function readTraces(source: ConfigSource): Config['traces'] {
   const isOn = exporter === null ? endpoints.length > 0 : exporter === 'otlp';
   if (!isOn) return null;
   for (const endpoint of endpoints) {
-    const url = URL.parse(endpoint.text);
-    // It may hold a password.
-    const refuse = (why: string): void => source.refuseSilently(endpoint, why, 'one such as http://127.0.0.1:4318');
-    if (url === null || !/^https?:$/.test(url.protocol)) refuse('it is not an http or https URL');
-    else if (!hasDecodableUser(url)) refuse(barePercent);
+    const { protocol = '', username: user, password } = URL.parse(endpoint.text) ?? {};
+    const why = /^https?:$/.test(protocol) ? percentProblem(`${user}:${password}`) : 'it is not an http or https URL';
+    if (why !== null) source.refuseSilently(endpoint, why, 'one such as http://127.0.0.1:4318');
   }
   const attributes = source.variable('OTEL_RESOURCE_ATTRIBUTES');
-  if (attributes !== null && !isListOfPairs(attributes.text))
+  if (attributes !== null && !attributes.text.split(',').every((part) => /^(\s*|[^=]+=[^=]*)$/.test(part)))
     source.ignore(attributes, 'key=value,key=value, with %2C and %3D for `,` and `=` in a value');
-  const names = Object.keys(source.env).filter((name) => name.startsWith('OTEL_'));
-  const variables = Object.fromEntries(names.map((name) => [name, source.variable(name)?.text]));
+  const variables = Object.fromEntries(Object.entries(source.env).filter(([name]) => name.startsWith('OTEL_')));
   return Object.freeze({ ...readSampler(source), ...readProtocol(source), variables });
 }
 
@@ -77,8 +74,4 @@ function oneOf<Known extends string>(
   const value = known.find((each) => each === given.text.toLowerCase());
   if (value === undefined) source.ignore(given, `${known.join(', ')}${hint}`);
   return value ?? null;
-}
-
-function isListOfPairs(text: string): boolean {
-  return text.split(',').every((part) => part.trim() === '' || /^[^=]+=[^=]*$/.test(part));
 }

@@ -211,11 +211,7 @@ class JobProcess {
       };
       child.on('error', (error) => end(error.message));
       child.on('exit', (code, signal) =>
-        end(
-          signal === 'SIGABRT' || signal === 'SIGKILL'
-            ? `${signal}, usually for lack of memory`
-            : (signal ?? `exit code ${code}`),
-        ),
+        end(/ABRT|KILL/.test(`${signal}`) ? `${signal}, usually for lack of memory` : (signal ?? `exit code ${code}`)),
       );
     });
   }

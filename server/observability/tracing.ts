@@ -43,7 +43,7 @@ export interface TracingOptions {
   readonly ignoresParent?: true;
   /** Default: `http/json`. */
   readonly protocol?: keyof typeof exporters;
-  /** The `OTEL_…` variables of the node. Those of an embedded graph are not in `process.env`. */
+  /** The `OTEL_…` variables of the node, which may hold secrets. Those of an embedded graph are not in `process.env`. */
   readonly variables: NodeJS.ProcessEnv;
   /** Called when spans could not be delivered. */
   readonly onLost: () => void;
@@ -69,40 +69,28 @@ export async function openTracing(options: TracingOptions): Promise<OpenTracing>
   const { OTLPTraceExporter } = await exporters[protocol]();
   const { detectResources, resourceAttributesEnvDetector, resourceFromAttributes, serviceNameEnvDetector } =
     await import('@opentelemetry/resources');
-  const lost = (): void => onLost();
   // The exporter's messages may contain anything, so they are not logged. It is enough to know that there was one.
-  diag.setLogger({ error: lost, warn: lost, info() {}, debug() {}, verbose() {} }, DiagLogLevel.WARN);
+  diag.setLogger({ error: onLost, warn: onLost, info() {}, debug() {}, verbose() {} }, DiagLogLevel.WARN);
   const defaults = resourceFromAttributes({
     'service.name': 'instaface',
     'service.namespace': cluster,
     'service.instance.id': node,
     'service.version': version,
   });
+  // The libraries read only `process.env`, while their objects are made. Nothing may wait from here on.
+  using restore = new DisposableStack();
+  restore.adopt(process.env, (env) => (process.env = env));
+  process.env = options.variables;
   // The later one wins: OTEL_SERVICE_NAME over OTEL_RESOURCE_ATTRIBUTES, and both over the defaults.
-  const detectors = [resourceAttributesEnvDetector, serviceNameEnvDetector];
+  const given = detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] });
   const root = new TraceIdRatioBasedSampler(ratio);
-  const provider = withEnvironment(
-    options.variables,
-    () =>
-      new TracerProvider({
-        resource: defaults.merge(detectResources({ detectors })),
-        sampler: ignoresParent ? root : new ParentBasedSampler({ root }),
-        spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
-      }),
-  );
+  const provider = new TracerProvider({
+    resource: defaults.merge(given),
+    sampler: ignoresParent ? root : new ParentBasedSampler({ root }),
+    spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
+  });
   const tracer = provider.getTracer('instaface', version);
   return { begin: (step) => begin(tracer, step), close: () => close(provider) };
-}
-
-/** The libraries read `process.env` while their objects are made, and offer no way to give them another one. `make` must not wait. */
-function withEnvironment<Made>(variables: NodeJS.ProcessEnv, make: () => Made): Made {
-  const { env } = process;
-  process.env = variables;
-  try {
-    return make();
-  } finally {
-    process.env = env;
-  }
 }
 
 function begin(tracer: Tracer, { name, kind, parent, attributes }: StepBegin): Step {

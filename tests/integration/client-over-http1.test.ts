@@ -6,8 +6,8 @@ import { getCACertificates, setDefaultCACertificates, type TLSSocket } from 'nod
 import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { authorityIn, describeWithOpenssl, textsOf } from '#consensus/transport/testing/test-certificates.ts';
-import { connect } from './client.ts';
-import { healthAt } from './node-health.ts';
+import { connect } from '#server/client/client.ts';
+import { healthAt } from '#server/client/node-health.ts';
 
 describeWithOpenssl('behind a proxy that offers HTTP/2', () => {
   test('queries, uploads, checks of health and WebSockets keep to HTTP/1.1', async () => {
