@@ -135,7 +135,9 @@ function withLater(files: readonly ParsedFile[], later: readonly ParsedFile[]): 
 
 /** The text of a schema for clients. It lacks lines such as `extend schema @accounts`, at which the compiler of Relay crashes. */
 export function schemaText(document: DocumentNode): string {
-  const definitions = document.definitions.filter(({ kind }) => kind !== Kind.SCHEMA_EXTENSION);
+  const definitions = document.definitions.filter(
+    (each) => each.kind !== Kind.SCHEMA_EXTENSION || each.operationTypes?.[0] !== undefined,
+  );
   return `${print({ ...document, definitions })}\n`;
 }
 

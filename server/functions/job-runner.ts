@@ -211,7 +211,11 @@ class JobProcess {
       };
       child.on('error', (error) => end(error.message));
       child.on('exit', (code, signal) =>
-        end(/ABRT|KILL/.test(`${signal}`) ? `${signal}, usually for lack of memory` : (signal ?? `exit code ${code}`)),
+        end(
+          signal === 'SIGABRT' || signal === 'SIGKILL'
+            ? `${signal}, usually for lack of memory`
+            : (signal ?? `exit code ${code}`),
+        ),
       );
     });
   }

@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 
+/** The rest of a container's memory is for what a process takes between two looks. */
+const usedShareMax = 15 / 16;
 /** It runs in a thread, since the process may be blocked. Cached files do not count, because Linux can drop them. */
 const watch = `
   const { file, bytesMax } = process.getBuiltinModule('node:worker_threads').workerData;
@@ -21,8 +23,7 @@ export function markAsExpendable(root = '/'): void {
   try {
     writeFileSync(join(root, 'proc/self/oom_score_adj'), '1000', { flag: 'r+' });
     const group = join('sys/fs/cgroup', /^0::(.*)/m.exec(read('proc/self/cgroup'))?.[1] ?? '');
-    // The rest is for what a process takes between two looks.
-    const bytesMax = Number(read(group, 'memory.max')) * (15 / 16);
+    const bytesMax = Number(read(group, 'memory.max')) * usedShareMax;
     if (Number.isNaN(bytesMax) || read(group, 'memory.oom.group') !== '1') return;
     const workerData = { file: join(root, group, 'memory.stat'), bytesMax };
     new Worker(watch, { eval: true, execArgv: [], workerData }).unref();

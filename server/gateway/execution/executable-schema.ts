@@ -40,12 +40,7 @@ export function executableSchema(options: {
   schemaErrors.end();
   const references = scalarsOf(modules);
   const config = buildASTSchema(typeDefs, { assumeValid: true }).toConfig();
-  // graphql-js 17 allows `@deprecated` on directives. Clients such as Python's gql refuse an introspection that says so.
-  const directives = config.directives.map((each) => {
-    const locations = each.locations.filter((location) => location !== 'DIRECTIVE_DEFINITION');
-    return locations.length < each.locations.length ? new GraphQLDirective({ ...each.toConfig(), locations }) : each;
-  });
-  const schema = new GraphQLSchema({ ...config, directives });
+  const schema = new GraphQLSchema({ ...config, directives: config.directives.map(withUsualLocations) });
   for (const type of Object.values(schema.getTypeMap())) {
     if (type.name.startsWith('__')) continue;
     if (isScalarType(type))
@@ -57,6 +52,14 @@ export function executableSchema(options: {
   }
   for (const [type, fields] of Object.entries(resolvers)) checkNames(schema, type, Object.keys(fields));
   return schema;
+}
+
+/** graphql-js 17 allows `@deprecated` on directives. Other clients, such as Python's gql, refuse an introspection that says so. */
+function withUsualLocations(directive: GraphQLDirective): GraphQLDirective {
+  const locations = directive.locations.filter((each) => each !== 'DIRECTIVE_DEFINITION');
+  return locations.length < directive.locations.length
+    ? new GraphQLDirective({ ...directive.toConfig(), locations })
+    : directive;
 }
 
 /** An entity or an event. An object that a function has returned has `__typename` instead. */
