@@ -1,4 +1,5 @@
 import { existsSync, statfsSync } from 'node:fs';
+import { sizesOfDisk } from '#server/observability/disk-space.ts';
 import { appFolder, home } from './places.ts';
 import { messageOf, type Report } from './report.ts';
 import { systemFilesOf } from './system-files.ts';
@@ -19,8 +20,7 @@ export async function rollBack(waiting: Waiting): Promise<void> {
   const sinceMs = Date.now();
   const plan = await undoSwitch();
   if (plan === null) return;
-  const { bavail, bsize } = statfsSync(home);
-  if (bavail * bsize < freeBytesMin) removeUndone();
+  if (sizesOfDisk(statfsSync(home)).freeBytes < freeBytesMin) removeUndone();
   if (!existsSync(appFolder)) report.say('There is no former version, so nothing is installed.');
   else if (!plan.runsNode) report.say('The former version is installed again.');
   else if (!plan.wasNodeReady) report.say('The former version starts again, but it was not ready before either.');

@@ -163,6 +163,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/config',
       'server/gateway',
       'server/node',
+      'server/observability',
     ],
     packages: ['node:', '@balena/dockerignore'],
   },
