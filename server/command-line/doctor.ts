@@ -1,6 +1,6 @@
 /** Checks for common mistakes before a node is started. Takes the flags and the environment of that node, and changes nothing. */
 import { existsSync, accessSync, constants } from 'node:fs';
-import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
+import { mkdtempDisposable, open, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { randomBytes } from 'node:crypto';
 import { localUrl, writeAddress, listenError } from '#server/config/address.ts';
@@ -237,25 +237,17 @@ function diskFindings(folder: string, neededBytes: number, facts: DiskFacts): re
 
 async function measureDisk(folder: string): Promise<DiskFacts> {
   const { bytes: totalBytes, freeBytes } = sizesOfDisk(await statfs(folder));
-  const path = await mkdtemp(join(folder, '.doctor-'));
-  try {
-    const file = await open(join(path, 'appends'), 'w');
-    const times: number[] = [];
-    try {
-      for (let nth = 0; nth < syncs; nth += 1) {
-        const startMs = performance.now();
-        await file.write(Buffer.alloc(4_096, nth));
-        await file.datasync();
-        times.push(performance.now() - startMs);
-      }
-    } finally {
-      await file.close();
-    }
-    times.sort((a, b) => a - b);
-    return { freeBytes, totalBytes, syncMsP50: times[syncs / 2] ?? 0, syncMsMax: times.at(-1) ?? 0 };
-  } finally {
-    await rm(path, { recursive: true, force: true });
+  await using scratch = await mkdtempDisposable(join(folder, '.doctor-'));
+  await using file = await open(join(scratch.path, 'appends'), 'w');
+  const times: number[] = [];
+  for (let nth = 0; nth < syncs; nth += 1) {
+    const startMs = performance.now();
+    await file.write(Buffer.alloc(4_096, nth));
+    await file.datasync();
+    times.push(performance.now() - startMs);
   }
+  times.sort((a, b) => a - b);
+  return { freeBytes, totalBytes, syncMsP50: times[syncs / 2] ?? 0, syncMsMax: times.at(-1) ?? 0 };
 }
 
 function nearestExisting(folder: string): string {

@@ -1,6 +1,6 @@
 /** How export and import carry pictures and files (`server/import-export/transfer`). */
 import { openAsBlob } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '#server/client/client.ts';
@@ -25,27 +25,23 @@ export async function fetchFile(
   take: TakeParts,
 ) {
   const stalled = new AbortController();
-  const timer = setTimeout(() => stalled.abort(new Error('the download has stalled')), stalledMsMax);
+  using timer = setTimeout(() => stalled.abort(new Error('the download has stalled')), stalledMsMax);
   async function* watched(parts: AsyncIterable<Uint8Array> | null): AsyncGenerator<Uint8Array> {
     for await (const part of parts ?? []) {
       timer.refresh();
       yield part;
     }
   }
-  try {
-    const response = await requestFile(client, { origin, address, signal: stalled.signal });
-    const { body, headers, status } = response;
-    if (status === 200) await take(watched(body), labelIn(headers));
-    const refusal = status === 200 ? '' : await response.text();
-    return {
-      status,
-      isFileMissing: refusal.includes(`"${fileMissing}"`),
-      isUnreadable: refusal.includes('"PICTURES_UNAVAILABLE"'),
-      isTakenDown: refusal.includes(`"${takenDown}"`),
-    };
-  } finally {
-    clearTimeout(timer);
-  }
+  const response = await requestFile(client, { origin, address, signal: stalled.signal });
+  const { body, headers, status } = response;
+  if (status === 200) await take(watched(body), labelIn(headers));
+  const refusal = status === 200 ? '' : await response.text();
+  return {
+    status,
+    isFileMissing: refusal.includes(`"${fileMissing}"`),
+    isUnreadable: refusal.includes('"PICTURES_UNAVAILABLE"'),
+    isTakenDown: refusal.includes(`"${takenDown}"`),
+  };
 }
 
 async function requestFile(
@@ -72,15 +68,11 @@ export async function sendPartsAgain(
   { address, file }: { readonly address: string; readonly file: FileLabel | null },
   parts: AsyncIterable<Uint8Array>,
 ): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'instaface-file-'));
-  try {
-    await writeFile(join(folder, 'file'), parts);
-    const blob = await openAsBlob(join(folder, 'file'));
-    if (file === null) return await sendPictureAgain(client, address, blob);
-    return await client.sendFile(blob, { name: file.name, type: file.type, private: isPrivate(address) });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'instaface-file-'));
+  await writeFile(join(folder.path, 'file'), parts);
+  const blob = await openAsBlob(join(folder.path, 'file'));
+  if (file === null) return await sendPictureAgain(client, address, blob);
+  return await client.sendFile(blob, { name: file.name, type: file.type, private: isPrivate(address) });
 }
 
 /** Lets entities that come back keep a path that was taken down. */
