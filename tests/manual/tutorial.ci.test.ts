@@ -2,7 +2,7 @@
 // real browser. With pnpm, all files are written before the cluster starts, which saves four rolling restarts.
 import { execFile } from 'node:child_process';
 import { copyFileSync, renameSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page as Tab } from 'playwright-core';
 import { expect, test } from 'vitest';
