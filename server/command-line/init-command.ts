@@ -169,6 +169,8 @@ function extendManifest(folder: string, manifest: Members, hasApp: boolean): rea
   const leftOut = existsSync(join(folder, '.instaface')) ? ' --nodes 1' : '';
   const additions = template('package-additions.json').replace(leftOut, '');
   const wanted: Record<'scripts' | 'devDependencies', Members> = JSON.parse(additions);
+  // TypeScript 7 finds no packages under Yarn's Plug'n'Play.
+  if ('pnp' in process.versions) wanted.devDependencies = { ...wanted.devDependencies, typescript: '~6.0.3' };
   const present = (section: string): Members => (isObject(manifest[section]) ? manifest[section] : {});
   const scripts = Object.entries(wanted.scripts).filter(
     ([name]) => (present('scripts')[name] ?? noTest) === noTest && !(hasApp && name === 'typecheck'),
