@@ -16,11 +16,11 @@ const leaderQuery = '{ cluster { leader { id } } }';
 const badRows: Readonly<Record<number, string>> = {
   1: 'Debt,-1',
   250: 'Gift,',
-  300: '"Heroes" by Bowie,none',
+  300: '"""Heroes"" by Bowie",none',
   1_000: 'Word,ten',
   1_250: 'Half,0.5',
   1_251: 'Too,many,columns',
-  2_000: '"Open,1',
+  2_000: ',1',
 };
 
 /** It kills the leader once, in the middle of the second job. */
@@ -96,7 +96,7 @@ describePage('docs/jobs.md', (page) => {
 
   test('a file of 2,000 rows is imported once, although its leader is killed', async () => {
     const machine = await newMarket({ hasJobs: true, moreFunctions: killer });
-    page.notRun('The machine has no network, so it gets a copy of the package.', 'npm install csv-parse');
+    page.notRun('The machine has no network, so it gets copies of the packages.', 'npm install papaparse');
     await startMarket(machine, 3);
     const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
     const { cluster } = await machine.data<{ cluster: { leader: { id: string } } }>(leaderQuery, {}, operator);
@@ -121,8 +121,8 @@ describePage('docs/jobs.md', (page) => {
       /whole/,
       /whole/,
       /whole/,
-      /Record Length/,
-      /Quote Not Closed/,
+      /too many columns/,
+      /title is missing/,
     ];
     const nodes = Object.keys(badRows).map((row, nth) => ({
       row: Number(row),
@@ -184,10 +184,17 @@ describePage('docs/jobs.md', (page) => {
       expect(await importOf(headless)).toMatchObject({
         refused: { nodes: [{ reason: 'no header names the columns title and cents: nothing was read' }] },
       });
-    expect(await importOf(Buffer.from(`title,cents\n${'Café,1\n'.repeat(1_500)}`, 'latin1'))).toMatchObject({
+    const unread = [
+      [Buffer.from('title,cents\nCafé,1\n', 'latin1'), 'save the file as CSV UTF-8'],
+      ['title,cents\nRed,1\n"Heroes" by Bowie,2\nOak,3\n', 'row 2 has a stray quote'],
+      ['title,cents\n"Open,1\nOak,3\n', 'row 1 has a stray quote'],
+    ] as const;
+    for (const [content, cause] of unread)
+      expect(await importOf(content)).toMatchObject({ refused: { nodes: [{ reason: `${cause}: nothing was read` }] } });
+    expect(await importOf(`title,cents\n${'Gift,none\n'.repeat(1_500)}`)).toMatchObject({
       done: 1_001,
       refused: {
-        nodes: [{ reason: expect.stringContaining('too many bad rows') }, { reason: 'the file is not in UTF-8' }],
+        nodes: [{ reason: expect.stringContaining('too many bad rows') }, { reason: 'cents must be a whole number' }],
       },
     });
   });

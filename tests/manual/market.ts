@@ -40,8 +40,10 @@ export async function newMarket({ hasJobs = false, more = '', moreFunctions = ''
   }
   machine.write('instaface.graphql', schema.join('\n'));
   machine.write('instaface.functions.mts', [...functions, moreFunctions].join('\n'));
-  for (const name of ['jose', 'csv-parse'])
-    await machine.run(`cp -rL ${join(root, 'node_modules', name)} node_modules`);
+  for (const name of ['jose', 'papaparse', '@types/papaparse', '@exodus/bytes'])
+    await machine.run(
+      `mkdir -p node_modules/${name} && cp -rL ${join(root, 'node_modules', name)}/. node_modules/${name}`,
+    );
   return machine;
 }
 
