@@ -1,6 +1,5 @@
 // Goal: an exported graph is the same after its import, even if the import was interrupted. Method: two real clusters, which are compared
 // through the API. Entities are identified by handle and text, since their ids differ.
-import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -278,27 +277,6 @@ test('an interrupted import begins again if the file or the cluster is another o
   write('two');
   expect(await linesDoneBefore()).toBe(0);
   rmSync(`${statuses}.progress`);
-});
-
-test('an import that an earlier version began is refused, and its notes stay', async () => {
-  const begun = join(folder, 'begun.jsonl');
-  const lines = [
-    { kind: 'graph', version: 1, cluster: 'c', index: '1' },
-    { kind: 'entity', id: 'a', type: 'Status', properties: { text: 'begun' } },
-    { kind: 'end', entities: 1, associations: 0 },
-  ];
-  writeFileSync(begun, lines.map((line) => JSON.stringify(line)).join('\n'));
-  const { cluster } = await askForData<{ cluster: { id: string } }>(target.urls[0] ?? '', '{ cluster { id } }');
-  const digest = createHash('sha256').update(readFileSync(begun)).digest('base64url');
-  const map = new DiskMap(`${begun}.progress`);
-  map.set('progress', JSON.stringify({ digest, cluster: cluster.id, entities: 1, associations: 0, line: 2 }));
-  map.close();
-  const options = { file: begun, urls: target.urls, onProgress };
-  await expect(importGraph(options)).rejects.toThrow(
-    /begun\.jsonl\.progress is from an import with an earlier version/,
-  );
-  await expect(importGraph(options)).rejects.toThrow(/earlier version/);
-  rmSync(`${begun}.progress`);
 });
 
 test('an interrupted import does not send the entities again that it has created', async () => {

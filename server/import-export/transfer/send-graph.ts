@@ -256,13 +256,8 @@ function beginOrGoOn({ source, options, target, notes }: GraphImport): Progress 
     commitIndex: 0,
   };
   const noted = JSON.parse(notes.get('progress') ?? 'null') as Partial<Progress> | null;
-  const isSame = noted?.digest === begun.digest && noted.cluster === begun.cluster;
-  // For stored data of 0.1.0: its notes count the progress in another way.
-  if (isSame && noted.records === undefined)
-    throw new UsageError(
-      `${source.notes} is from an import with an earlier version. Go on with that version, or remove the file and import into an empty cluster.`,
-    );
-  if (isSame && noted.options === begun.options) return { ...begun, ...noted };
+  if (noted?.digest === begun.digest && noted.cluster === begun.cluster && noted.options === begun.options)
+    return { ...begun, ...noted };
   notes.clear();
   return begun;
 }
