@@ -1,5 +1,15 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readEnvFile } from './env-file.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { readEnvFile, type EnvFile } from './env-file.ts';
+
+const file = join(testFolder(), 'app.env');
+
+function read(bytes: Buffer): EnvFile {
+  writeFileSync(file, bytes);
+  return readEnvFile(file);
+}
 
 test.each([
   ['KEY=tide#pool7', 'tide#pool7'],
@@ -16,7 +26,7 @@ test.each([
   for (const end of ['\n', '\r\n', '\r']) {
     const text = `# A comment\n\n${line}\nNEXT='1'`.replaceAll('\n', end);
     for (const bytes of [Buffer.from(text), Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()])
-      expect(readEnvFile(bytes)).toEqual({ variables: { KEY: value, NEXT: '1' }, doubts: [] });
+      expect(read(bytes)).toEqual({ variables: { KEY: value, NEXT: '1' }, doubts: [] });
   }
 });
 
@@ -27,8 +37,12 @@ test.each([
   ['KEY: tide', 'not NAME=value'],
   ['KEY=tideé', 'not in UTF-8'],
 ])('%s is reported without its value', (line, reason) => {
-  const { variables, doubts } = readEnvFile(Buffer.from(`FIRST="a\nb"\n${line}\nNEXT="1"`, 'latin1'));
+  const { variables, doubts } = read(Buffer.from(`FIRST="a\nb"\n${line}\nNEXT="1"`, 'latin1'));
   expect(doubts).toEqual([expect.stringMatching(`^line 3: .*${reason}`)]);
   expect(doubts.join()).not.toContain('tide');
   expect(variables['NEXT']).toBe('1');
+});
+
+test('UTF-16 without a byte order mark is refused', () => {
+  expect(() => read(Buffer.from('KEY=tide', 'utf16le'))).toThrow('line 1, column 2: this is no text in UTF-8');
 });

@@ -3,6 +3,8 @@
  * a password at its first `#`, and at an escaped quote.
  */
 
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
+
 export interface EnvFile {
   readonly variables: Readonly<Record<string, string>>;
   /** What may not be read as it is meant. It holds no values, and no text of a line that is not understood. */
@@ -15,11 +17,13 @@ const quoted = String.raw`${space}(?<quote>['"\x60])(?<inner>(?:\\\k<quote>|(?!\
 const assignment = String.raw`${space}(?:export[ \t]+)?(?<name>\w+)${space}=(?:${quoted}|(?<bare>[^\n]*))`;
 const entry = new RegExp(String.raw`(?:${assignment}|[^\n]*)\n`, 'gy');
 
-export function readEnvFile(bytes: Uint8Array): EnvFile {
+/** Throws TextFileError. */
+export function readEnvFile(file: string): EnvFile {
+  const content = readTextFile(file, { isAscii: true });
   const variables = new Map<string, string>();
   const doubts: string[] = [];
   let line = 1;
-  for (const { 0: text, groups = {} } of `${decoded(bytes)}\n`.replaceAll(/\r+\n|\r/g, '\n').matchAll(entry)) {
+  for (const { 0: text, groups = {} } of `${content}\n`.replaceAll(/\r+\n|\r/g, '\n').matchAll(entry)) {
     const { name, quote, inner = '', bare = '' } = groups;
     const doubt = (reason: string) => doubts.push(`line ${line}: ${reason}`);
     if (name === undefined) {
@@ -39,11 +43,4 @@ export function readEnvFile(bytes: Uint8Array): EnvFile {
     line += text.split('\n').length - 1;
   }
   return { variables: Object.fromEntries(variables), doubts };
-}
-
-/** Windows PowerShell writes UTF-16. The decoder removes a byte order mark. */
-function decoded(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  const encoding = first === 0xff || second === 0 ? 'utf-16le' : first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
 }

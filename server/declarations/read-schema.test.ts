@@ -131,7 +131,7 @@ describe('expansion', () => {
       'a.graphql': `${entity} ${directives} type Query { a: Int }\nextend type City { b: Int }`,
       'b.graphql': Buffer.from('type City {\n  "Größe"\n  size: Int }', 'latin1'),
     };
-    expect(() => schemaOf(files)).toThrow(/^the byte 0xf6 is not UTF-8.*\n\nb\.graphql:2:6\n/);
+    expect(() => schemaOf(files)).toThrow(/^this is no text in UTF-8.*\n\nb\.graphql:2:6\n/);
   });
 
   test('names file and line of a syntax error', () => {

@@ -41,7 +41,7 @@ export function readReleaseSettings(
 ): Settings {
   const read = files
     .filter((file) => existsSync(resolve(folder, file)))
-    .map((file) => ({ file, ...readEnvFile(readBytes(resolve(folder, file))) }));
+    .map((file) => ({ file, ...readEnvFile(resolve(folder, file)) }));
   const entries = read.flatMap(({ file, variables }) =>
     Object.entries(variables).map(([name, value]) => ({ file, name, value })),
   );

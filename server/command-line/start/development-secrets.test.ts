@@ -30,5 +30,5 @@ test('nothing of production is used, and the terminal names the secrets that are
 test('a file that cannot be read stops the start', () => {
   const folder = testFolder();
   mkdirSync(join(folder, 'secrets/development.env'), { recursive: true });
-  expect(() => loadDevelopmentSecrets(folder, {})).toThrow('development.env cannot be read');
+  expect(() => loadDevelopmentSecrets(folder, {})).toThrow('development.env: it cannot be read');
 });

@@ -2,7 +2,7 @@
  * The secrets of functions in development. They have a file of their own: with `app.env`, a developer's nodes would use the
  * payment keys of production, and would remove files from its store.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readEnvFile, type EnvFile } from '#server/config/env-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -13,8 +13,7 @@ export const secretFiles = { development: 'secrets/development.env', containers:
 export function loadDevelopmentSecrets(folder: string, env: NodeJS.ProcessEnv): readonly string[] {
   const { development, containers } = secretFiles;
   const own = variablesIn(join(folder, development));
-  if (own instanceof Error)
-    throw new UsageError(`${development} cannot be read (${own.message}). Nothing was started.`);
+  if (own instanceof Error) throw new UsageError(`${own.message}. Nothing was started.`);
   const added = Object.keys(own.variables).filter((name) => env[name] === undefined);
   for (const name of added) env[name] = own.variables[name];
   const others = variablesIn(join(folder, containers));
@@ -32,7 +31,7 @@ export function loadDevelopmentSecrets(folder: string, env: NodeJS.ProcessEnv): 
 
 function variablesIn(file: string): EnvFile | Error {
   try {
-    return readEnvFile(existsSync(file) ? readFileSync(file) : new Uint8Array());
+    return existsSync(file) ? readEnvFile(file) : { variables: {}, doubts: [] };
   } catch (error) {
     if (error instanceof Error) return error;
     throw error;

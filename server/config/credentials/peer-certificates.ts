@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
+import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Config } from '../config.ts';
 import { watchFiles, type ConfigInput, type ConfigSource, type Given } from '../config-source.ts';
@@ -24,7 +25,9 @@ export function readPeerTls(source: ConfigSource): Config['peerTls'] {
     );
     return null;
   }
-  const [certText, keyText, caText] = [cert, key, ca].map((file) => source.fileText(file, { isAscii: true }));
+  const [certText, keyText, caText] = [cert, key, ca].map((file) =>
+    source.orProblem(file, () => readTextFile(file.text, { isAscii: true }), 'PEM, to which openssl converts DER'),
+  );
   if (!certText || !keyText || !caText) return Object.freeze({ cert: '', key: '', ca: '', chain: [] });
   const texts = { cert: certText, key: keyText, ca: caText };
   return Object.freeze({ ...texts, chain: checkPem(source, cert, texts) ? chainOf(texts) : [] });

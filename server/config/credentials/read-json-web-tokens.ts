@@ -1,9 +1,8 @@
 import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 import { parseJson } from '#server/import-export/text/parse-json.ts';
-import { readBytes } from '#server/import-export/text/read-text-file.ts';
 import { type Config } from '../config.ts';
 import { type ConfigSource, type Given } from '../config-source.ts';
-import { secretIn } from './secret-files.ts';
+import { readSecretFile } from './secret-files.ts';
 
 /** The length of the longest HMAC digest that is used for tokens, so that the key is never the weak part. */
 const secretBytesMin = 64;
@@ -40,9 +39,8 @@ export function readJsonWebTokens(source: ConfigSource): Config['jsonWebTokens']
 }
 
 function readSecret(source: ConfigSource, file: Given | null): JsonWebTokens['key'] | null {
-  const content = file === null ? null : source.orProblem(file, () => readBytes(file.text));
-  if (file === null || content === null) return null;
-  const secret = secretIn(content);
+  const secret = file === null ? null : source.orProblem(file, () => readSecretFile(file.text));
+  if (file === null || secret === null) return null;
   if (secret.length >= secretBytesMin) return { kind: 'secret', secret };
   source.refuseSilently(file, `its secret has ${secret.length} bytes`, `at least ${secretBytesMin}`);
   return null;

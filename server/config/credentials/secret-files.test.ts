@@ -24,6 +24,16 @@ test('a secret that PowerShell wrote in UTF-16 is the same', () => {
   expect(read(Buffer.from(`\uFEFF${secret}\r\n`, 'utf16le'))).toBe(secret);
 });
 
+test('a secret in UTF-16 without a byte order mark is refused, and does not become another one', () => {
+  const bytes = Buffer.from(`${secret}\r\n`, 'utf16le');
+  for (const content of [bytes, Buffer.from(bytes).swap16()]) expect(() => read(content)).toThrow('save it as UTF-8');
+});
+
+test.each(['fffe', 'feff', 'efbbbf', '00', '1f8b'])('random bytes that begin with %s stay as they are', (head) => {
+  const random = Buffer.from(`${head}${'c3a1f061'.repeat(8)}`, 'hex');
+  expect(Buffer.from(read(random), 'latin1')).toEqual(random);
+});
+
 test('secrets that are no text are told from each other', () => {
   const random = Buffer.from(
     'c3a1f0'.repeat(8) +

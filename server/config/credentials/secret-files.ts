@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { readBytes } from '#server/import-export/text/read-text-file.ts';
-import { decodeText, UndecodableBytes } from '#server/import-export/text/text-encoding.ts';
+import { decodeText, readBytes } from '#server/import-export/text/read-text-file.ts';
+import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 import { type ConfigSource } from '../config-source.ts';
 
 const secretLengthMin = 16;
@@ -17,9 +17,9 @@ export function readClusterSecret(source: ConfigSource): string {
   }
   const origin = given ?? file;
   if (origin === null) return '';
-  const content = file === null ? Buffer.from(origin.text) : source.orProblem(file, () => readBytes(file.text));
-  if (content === null) return '';
-  const bytes = secretIn(content);
+  const bytes =
+    file === null ? Buffer.from(origin.text.trim()) : source.orProblem(file, () => readSecretFile(file.text));
+  if (bytes === null) return '';
   // If the bytes are not UTF-8, each becomes one character, so that different secrets stay different.
   const secret = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1');
   if (secret.length < secretLengthMin)
@@ -27,19 +27,18 @@ export function readClusterSecret(source: ConfigSource): string {
   return secret;
 }
 
-/** The secret in a file: a text without the spaces around it, in UTF-8 or UTF-16; else the bytes as they are. */
-export function secretIn(content: Buffer): Buffer {
-  const text = decoded(content);
-  // Random bytes can look like a text in UTF-16, but not like one of ASCII characters.
-  if (text !== null && /^[\t\r\n -~]*$/.test(text)) return Buffer.from(text.trim());
-  return isUtf8(content) ? Buffer.from(content.toString('utf8').trim()) : content;
-}
-
-function decoded(content: Buffer): string | null {
+/**
+ * The secret in a file: a text without the spaces around it, or else the bytes as they are. Throws TextFileError, also for UTF-16 without a
+ * byte order mark, whose bytes would be another secret than its text.
+ */
+export function readSecretFile(file: string): Buffer {
+  const content = readBytes(file);
   try {
-    return decodeText(content);
+    const text = decodeText(file, content);
+    // Random bytes can look like a text in UTF-16, but not like one of ASCII characters.
+    return isUtf8(content) || /^[\t\r\n -~]*$/.test(text) ? Buffer.from(text.trim()) : content;
   } catch (error) {
-    if (error instanceof UndecodableBytes) return null;
+    if (error instanceof TextFileError && !isUtf8(content)) return content;
     throw error;
   }
 }

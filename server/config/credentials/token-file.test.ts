@@ -87,6 +87,10 @@ test('the line of an error is named, with the reason', () => {
   );
 });
 
+test('a token in another encoding is refused, and does not become another one', () => {
+  expect(() => read(Buffer.from(`read ${secret}é`, 'latin1'))).toThrow('line 1: the token is not in UTF-8');
+});
+
 test('a file that is not there is named', () => {
   expect(() => readConfig({ flags: { id: 'n1', tokenFile: '/nowhere' }, env: {} })).toThrow(/token-file.*ENOENT/);
 });

@@ -79,6 +79,7 @@ function tokenIn(line: string) {
   // Quotation marks belong to the file, as in a shell: no client can send one in a token (RFC 6750, 2.1).
   const token = written.replace(/^(["'])(.*)\1$/, '$2');
   if (token.length < tokenLengthMin) return 'the token is too short';
+  if (token.includes('\uFFFD')) return 'the token is not in UTF-8';
   if (more.length > 0) return 'there are more than three words';
   if (name !== undefined && !namePattern.test(name)) return 'the third word is not the name of a client';
   return { role, token, name };

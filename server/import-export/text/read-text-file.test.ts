@@ -18,11 +18,12 @@ test('a small file is read whole, in UTF-8 and UTF-16, without the byte order ma
   expect(read('\uFEFFZoë\r\n')).toBe('Zoë\r\n');
   expect(read(Buffer.from('\uFEFFZoë\n', 'utf16le'))).toBe('Zoë\n');
   expect(read('')).toBe('');
+  expect(read('a \uFFFD')).toBe('a \uFFFD');
 });
 
 test('what is no text is refused with file and cause', () => {
-  expect(() => read(Buffer.from('a\nb é', 'latin1'))).toThrow(`${file}, line 2, column 3: the byte 0xe9 is not UTF-8`);
-  expect(() => read(gzipSync('a'))).toThrow(`${file}: this is a gzip file; unpack it first`);
+  expect(() => read(Buffer.from('a\nb é', 'latin1'))).toThrow(`${file}, line 2, column 3: this is no text in UTF-8`);
+  expect(() => read(gzipSync('a'))).toThrow(/: this is no text in UTF-8: .* or unpack it$/);
   expect(() => read('123456', { bytesMax: 5 })).toThrow(`${file}: it has more than 5 bytes`);
   expect(() => readTextFile(folder)).toThrow(`${folder}: it cannot be read (EISDIR: illegal operation on a directory)`);
   expect(() => readTextFile(`${file}.no`)).toThrow(`${file}.no: it cannot be read (ENOENT: no such file or directory)`);

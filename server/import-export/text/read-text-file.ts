@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { formatOf } from './file-format.ts';
-import { decodeText, UndecodableBytes } from './text-encoding.ts';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
+import { TextDecoding, UndecodableBytes, withoutNul } from './text-encoding.ts';
 import { locationAfter, TextFileError } from './text-file-error.ts';
 
 /** Far more than people write by hand, and than any file of settings, keys or documents has. */
@@ -8,24 +8,21 @@ const fileBytesMax = 2 ** 28;
 
 export interface ReadOptions {
   readonly bytesMax?: number;
-  /** Only ASCII characters count in this file, such as in keys. Other bytes, as in a comment, may have any encoding. */
+  /** Only ASCII characters count in this file, such as in keys. Other bytes, as in a comment, may be invalid, and become U+FFFD. */
   readonly isAscii?: boolean;
 }
 
-/** The text of a small file in UTF-8 or UTF-16, without its mark. Throws TextFileError, with line and column if a byte is invalid. */
-export function readTextFile(file: string, { bytesMax = fileBytesMax, isAscii = false }: ReadOptions = {}): string {
-  const content = readBytes(file, { bytesMax });
-  const format = formatOf(content);
-  if (format !== null) {
-    const { name, advice } =
-      format.kind === 'foreign' ? format : { name: `a ${format.kind} file`, advice: 'unpack it first' };
-    throw new TextFileError(file, `this is ${name}; ${advice}`);
-  }
+/** The text of a small file, without its byte order mark. Throws TextFileError, with line and column if a byte is invalid. */
+export function readTextFile(file: string, options: ReadOptions = {}): string {
+  return decodeText(file, readBytes(file, options), options);
+}
+
+/** The same for the content of a file. */
+export function decodeText(file: string, content: Uint8Array, { isAscii = false }: ReadOptions = {}): string {
   try {
-    return decodeText(content);
+    return isAscii ? withoutNul(legacyHookDecode(content)) : new TextDecoding().decode(content);
   } catch (error) {
     if (!(error instanceof UndecodableBytes)) throw error;
-    if (isAscii) return content.toString('latin1');
     throw new TextFileError(file, error.message, locationAfter(error.before));
   }
 }

@@ -14,26 +14,32 @@ const encodings = {
   'UTF-16LE with mark': (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
   'UTF-16BE with mark': (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
 };
+/** By the name of the file. */
 const packings = {
-  plain: (bytes: Buffer) => bytes,
-  gzip: (bytes: Buffer) => gzipSync(bytes),
-  zstd: (bytes: Buffer) => zstdCompressSync(bytes),
-  'zstd in two frames': (bytes: Buffer) =>
+  'edges.txt': (bytes: Buffer) => bytes,
+  'edges.txt.gz': (bytes: Buffer) => gzipSync(bytes),
+  'edges.zst': (bytes: Buffer) => zstdCompressSync(bytes),
+  'TWO-FRAMES.ZST': (bytes: Buffer) =>
     Buffer.concat([zstdCompressSync(bytes.subarray(0, 7)), zstdCompressSync(bytes.subarray(7))]),
-  'gzip twice': (bytes: Buffer) => gzipSync(gzipSync(bytes)),
 };
+const noText = 'this is no text in UTF-8: save it as UTF-8, in a spreadsheet as "CSV UTF-8", or unpack it';
 
-async function linesOf(bytes: Uint8Array, pieceBytes = 2 ** 16, options = {}): Promise<readonly string[]> {
+type Reading = Partial<{ file: string; pieceBytes: number; lengthMax: number }>;
+
+async function linesOf(
+  bytes: Uint8Array,
+  { file = 'edges.txt', pieceBytes = 2 ** 16, ...options }: Reading = {},
+): Promise<readonly string[]> {
   async function* pieces(): AsyncGenerator<Uint8Array> {
     for (let from = 0; from < bytes.length; from += pieceBytes) yield bytes.subarray(from, from + pieceBytes);
   }
   const lines: string[] = [];
-  for await (const some of textLines('edges.txt', pieces(), options)) lines.push(...some);
+  for await (const some of textLines(file, pieces(), options)) lines.push(...some);
   return lines;
 }
 
-const refusalOf = (bytes: Uint8Array, pieceBytes?: number): Promise<string> =>
-  linesOf(bytes, pieceBytes).then(String, (error: Error) => error.message);
+const refusalOf = (bytes: Uint8Array, options?: Reading): Promise<string> =>
+  linesOf(bytes, options).then(String, (error: Error) => error.message);
 
 test('every encoding, packing and line end gives the same lines, in pieces of any size', async () => {
   const line = string({ unit: constantFrom('a', ' ', ',', 'é', '\u2028', '太', '👩‍👩‍👧', '\uFEFF'), maxLength: 9 });
@@ -41,80 +47,80 @@ test('every encoding, packing and line end gives the same lines, in pieces of an
     property(
       array(line, { minLength: 1, maxLength: 9 }),
       constantFrom(...Object.values(encodings)),
-      constantFrom(...Object.values(packings)),
+      constantFrom(...Object.entries(packings)),
       constantFrom('\n', '\r\n', '\r'),
       integer({ min: 1, max: 40 }),
-      async (lines, encode, pack, end, pieceBytes) => {
+      async (lines, encode, [file, pack], end, pieceBytes) => {
         const text = lines.join(end);
         const expected = lines.at(-1) === '' ? lines.slice(0, -1) : lines;
         // A text cannot begin with U+FEFF if it is saved without a byte order mark: that character would be taken for the mark.
         if (text.startsWith('\uFEFF')) return;
-        expect(await linesOf(pack(encode(text)), pieceBytes)).toEqual(expected);
+        expect(await linesOf(pack(encode(text)), { file, pieceBytes })).toEqual(expected);
       },
     ),
     { numRuns: scaled(1_000) },
   );
 });
 
-test('a text in UTF-16 without a byte order mark is recognised by its ASCII characters', async () => {
-  const bytes = Buffer.from('from,to\r\nZoë,太郎\r\n', 'utf16le');
-  expect(await linesOf(bytes)).toEqual(['from,to', 'Zoë,太郎']);
-  expect(await linesOf(Buffer.from(bytes).swap16(), 3)).toEqual(['from,to', 'Zoë,太郎']);
+test('UTF-16 without a byte order mark, archives and what is compressed under another name are refused', async () => {
+  const bytes = Buffer.from('from,to\r\n', 'utf16le');
+  const zip = Buffer.from('504b0304140000000000', 'hex');
+  for (const content of [bytes, Buffer.from(bytes).swap16(), zip, gzipSync('1 2'), zstdCompressSync('1 2')])
+    expect(await refusalOf(content)).toContain(noText);
 });
 
 test('a large text is read piece by piece', async () => {
   const text = Array.from({ length: 50_000 }, (_, nth) => `${nth} ${nth + 1}`).join('\n');
-  const lines = await linesOf(gzipSync(`${text}\n`));
+  const lines = await linesOf(gzipSync(`${text}\n`), { file: 'edges.gz' });
   // A difference of this length would take long to print.
   expect(lines.join('\n') === text).toBe(true);
 });
 
 test('other encodings are refused with line and column of the first byte that shows it', async () => {
-  expect(await refusalOf(Buffer.from('1 2\n2 3\nZoé é\n', 'latin1'), 2)).toBe(
-    'edges.txt, line 3, column 3: the byte 0xe9 is not UTF-8 ("é" in Windows-1252 and Latin-1); save the file as UTF-8',
+  expect(await refusalOf(Buffer.from('1 2\n2 3\nZoé é\n', 'latin1'), { pieceBytes: 2 })).toBe(
+    `edges.txt, line 3, column 3: ${noText}`,
   );
-  expect(await refusalOf(Buffer.from('caf\xe9', 'latin1'))).toMatch(/line 1, column 4: the byte 0xe9/);
-  expect(await refusalOf(Buffer.from('\ufffd é\r\nx\r\xff', 'latin1'))).toMatch(/line 1, column 1: the byte 0xfd/);
-  expect(await refusalOf(Buffer.from('fffe0000610000', 'hex'))).toBe(
-    'edges.txt, line 1, column 1: this is UTF-32; save the file as UTF-8',
-  );
+  expect(await refusalOf(Buffer.from('caf\xe9', 'latin1'))).toMatch(/line 1, column 4: this is no text/);
+  expect(await refusalOf(Buffer.from('\ufffd é\r\nx\r\xff', 'latin1'))).toMatch(/line 1, column 1: this is no text/);
+  expect(await refusalOf(Buffer.from('fffe000061000000', 'hex'))).toBe(`edges.txt, line 1, column 1: ${noText}`);
 });
 
 test('a file that PowerShell appended to in UTF-16 is refused where that begins', async () => {
   const bytes = Buffer.concat([Buffer.from('1 2\n2 3\n'), Buffer.from('3 4\n', 'utf16le')]);
-  expect(await refusalOf(bytes)).toBe(
-    'edges.txt, line 3, column 2: a NUL byte: this is no text, or a part of it has another encoding',
-  );
+  expect(await refusalOf(bytes)).toBe(`edges.txt, line 3, column 2: ${noText}`);
 });
 
 test('half characters of UTF-16 are refused', async () => {
-  expect(await refusalOf(Buffer.from('\uFEFFa\n\ud83d b', 'utf16le'))).toMatch(/line 2, column 1: half a character/);
+  expect(await refusalOf(Buffer.from('\uFEFFa\n\ud83d b', 'utf16le'))).toMatch(/line 2, column 1: this is no text/);
   expect(await refusalOf(Buffer.from('\uFEFFa\nb', 'utf16le').subarray(0, -1))).toMatch(
-    /line 2, column 1: the file ends within/,
+    /line 2, column 1: this is no text/,
   );
 });
 
 test('damaged and truncated compressed data is refused', async () => {
   const gzip = gzipSync('1 2\n'.repeat(1_000));
-  expect(await refusalOf(gzip.subarray(0, -9))).toBe('edges.txt: the gzip data is damaged: unexpected end of file');
-  expect(await refusalOf(zstdCompressSync('1 2\n').subarray(0, -2))).toMatch(/the zstd data is damaged/);
-  const thrice = gzipSync(gzipSync(gzip));
-  expect(await refusalOf(gzipSync(thrice))).toMatch(/compressed more than 2 times/);
+  expect(await refusalOf(gzip.subarray(0, -9), { file: 'a.gz' })).toBe(
+    'a.gz: the gzip data is damaged, or no gzip: unexpected end of file',
+  );
+  expect(await refusalOf(zstdCompressSync('1 2\n').subarray(0, -2), { file: 'a.zst' })).toMatch(
+    /the zstd data is damaged/,
+  );
+  expect(await refusalOf(gzipSync(gzip), { file: 'a.gz' })).toContain(noText);
 });
 
 test('a line that is too long is refused before it fills the memory', async () => {
-  await expect(linesOf(Buffer.from('1 2\n123456789'), 4, { lengthMax: 8 })).rejects.toThrow(
+  await expect(linesOf(Buffer.from('1 2\n123456789'), { pieceBytes: 4, lengthMax: 8 })).rejects.toThrow(
     'edges.txt, line 2: the line is longer than 8 characters',
   );
 });
 
 test.each(Object.entries(packings))(
   'whoever stops early does not wait for a pipe that is silent: %s',
-  async (_name, pack) => {
+  async (file, pack) => {
     const pipe = new PassThrough();
     // Random, so that more than the first bytes remain when it is compressed.
     pipe.write(pack(Buffer.from(`${randomBytes(2 ** 16).toString('hex')}\n`.repeat(3))));
-    const lines = textLines('-', pipe);
+    const lines = textLines(file, pipe);
     expect((await lines.next()).value?.length).toBeGreaterThan(0);
     await lines.return(undefined);
     expect(pipe.destroyed).toBe(true);
