@@ -100,6 +100,20 @@ test('the column id names a row, in its own table and in later ones', async () =
   await expect(put('from,to\n9,7\n', { edge: 'answers' })).rejects.toThrow(/line 2: .* does not exist/);
 });
 
+test('a column of ids may have the decimals that pandas gives it, unless it has other names too', async () => {
+  const { put, all } = await newGraph();
+  await put('id,text,author,parent_id\n11,who?,ada,\n12,me,bob,11.0\n13,me too,ada,12.0\n', { type: 'Post' });
+  await put('handle\nv\n1.0\n', { type: 'Person' });
+  await put('text,author\na,v\nb,1.0\n', { type: 'Post' });
+  expect(await all('posts', 'parent { text } author { handle }')).toMatchObject([
+    { parent: null },
+    { parent: { text: 'who?' } },
+    { parent: { text: 'me' } },
+    { author: { handle: 'v' } },
+    { author: { handle: '1.0' } },
+  ]);
+});
+
 test('a table that was exported finds its entities again', async () => {
   const { put, all, target } = await newGraph();
   await put('hello,ada\nhello,bob\n', { type: 'Post', columns: ['text', 'author'] });

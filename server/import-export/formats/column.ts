@@ -3,6 +3,7 @@ import { bracketedItems, hasBrackets, refuseList } from './cell-lists.ts';
 import { beginningOf, timeText, TimesSeen, type Example } from './cell-times.ts';
 import { booleanIn, dictionaryIn, exactNumberIn, isMissing, isSurelyMissing, lookOf, numberIn } from './cell-values.ts';
 import {
+  isWholeNumber,
   jsonIn,
   numberWith,
   refuseSpreadsheetError,
@@ -62,6 +63,8 @@ export interface ColumnForm {
   readonly isDeclared?: boolean;
   /** Its values are the times of edges, if they can be. */
   readonly isTime?: boolean;
+  /** Its values name other entities. */
+  readonly isName?: boolean;
   /** An entity without a name is shown with this value. */
   readonly isLabel?: boolean;
   readonly writing: Writing;
@@ -105,10 +108,13 @@ export class Column {
   readonly #items: Column | null;
   #hasOtherBackslashes = false;
   #hasMinus = false;
+  /** Its values name entities, and so far all are whole numbers. pandas writes these as `11.0` if a cell is empty. */
+  #areNumberedNames: boolean;
   #known: Meaning | null = null;
 
   constructor(form: ColumnForm) {
     this.form = form;
+    this.#areNumberedNames = form.isName === true && form.writing.isTable;
     const kind = itemKinds.find((each) => form.isDeclared === true && form.kind === `${each}[]`);
     this.#items = kind === undefined ? null : new Column({ ...form, kind, writing: writtenByPrograms });
   }
@@ -131,6 +137,7 @@ export class Column {
     if (writing.mayHaveEscapes && text.includes('\\') && !escaped.test(text)) this.#hasOtherBackslashes = true;
     const look = this.#lookOf(text);
     this.#hasMinus ||= text.startsWith('-') && !['word', 'missing'].includes(look);
+    this.#areNumberedNames &&= look === 'missing' || isWholeNumber(text);
     const seen = this.#looks.get(look);
     if (seen === undefined) this.#looks.set(look, { line, text, count: 1 });
     else seen.count += 1;
@@ -270,6 +277,7 @@ export class Column {
     const { are } = this.#meaning;
     if (writing.isTable && (isSurelyMissing(value) || habits.missingWords.has(value))) return undefined;
     if (this.#hasWordsForMissing() && isMissing(value)) return undefined;
+    if (this.#areNumberedNames) return value.replace(/[.,]0+$/, '');
     if (kind === 'dictionary') return dictionaryIn(value) ?? value;
     if (kind === 'text[]') return value.split(';');
     if (kind === 'number[]') return value.split(';').map((item) => exactNumberIn(item) ?? item);

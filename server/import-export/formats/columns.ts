@@ -282,7 +282,7 @@ export function declaredForm(
     readonly declared: DeclaredColumns;
     readonly isTable?: boolean;
   },
-): Pick<ColumnForm, 'name' | 'kind' | 'isDeclared'> | null {
+): Pick<ColumnForm, 'name' | 'kind' | 'isDeclared' | 'isName'> | null {
   const { holds, titles, declared } = of;
   const kinds = (holds === 'nodes' ? declared.kinds : declared.edgeKinds) ?? new Map<string, ValueKind>();
   const name = holds === 'nodes' && roleOf(written) === 'id' ? written : declaredName(written, { titles, kinds });
@@ -290,7 +290,7 @@ export function declaredForm(
   // Other formats tell the kind of each value themselves.
   if (kind !== undefined && (kind !== 'json' || of.isTable === true)) return { name, kind, isDeclared: true };
   const field = holds === 'nodes' ? declared.foreignKeys?.get(plain(written)) : undefined;
-  return field === undefined ? null : { name: field, kind: 'text', isDeclared: true };
+  return field === undefined ? null : { name: field, kind: 'text', isDeclared: true, isName: true };
 }
 
 /** The declared property that a column stands for, also if its title has other capital letters or spaces: `Published At`. */

@@ -95,3 +95,13 @@ test('lines of an export, also damaged ones, are left to the import of exports',
   for (const line of [{ kind: 'graph', version: 1 }, { kind: 'entity', id: '1' }, '{"kind":"gra'])
     expect(await recordsOf([line])).toEqual(['lines of export']);
 });
+
+test('edges that name their ends by position are refused, wherever the nodes stand', async () => {
+  const edges = ['{"source":0,"target":1}', '{"source":1,"target":2}'];
+  const nodes = (...ids: readonly unknown[]) => ids.map((id) => JSON.stringify({ id }));
+  for (const named of [nodes('ana', 'ben', 'cem'), nodes(1, 2, 3)])
+    for (const lines of [[...named, ...edges], [...edges, ...named]])
+      await expect(graphOf(lines.join('\n'))).rejects.toThrow(/no node has the id 0, .* by position/);
+  for (const named of [nodes(2, 0, 1), nodes('ana'), nodes()])
+    expect(await graphOf([...named, ...edges].join('\n'))).toContain('1 2');
+});

@@ -41,6 +41,7 @@ export async function* readJsonLines(
   values: FileValues,
 ): AsyncGenerator<readonly PlainRecord[]> {
   const reader = new JsonLineReader(options, values);
+  const numbers = new NodeNumbers();
   let line = 0;
   for await (const some of lines) {
     const records: PlainRecord[] = [];
@@ -48,8 +49,40 @@ export async function* readJsonLines(
       line += 1;
       if (text.trim() !== '') records.push(reader.record(text, line));
     }
+    for (const record of records) numbers.see(record);
     yield records;
   }
+  if (options.joinsTypes !== true) numbers.refusePositions();
+}
+
+/** Finds out whether the ends of the edges are positions in the list of nodes, as in many graphs for D3. */
+class NodeNumbers {
+  #count = 0;
+  /** The lowest and the highest number among the names of nodes, and among the ends of edges. */
+  readonly #ids = { min: Infinity, max: -Infinity };
+  readonly #ends = { min: Infinity, max: -Infinity };
+
+  see(record: PlainRecord): void {
+    if (record.kind === 'node') {
+      this.#count += 1;
+      if (/^\d+$/.test(record.name)) widen(this.#ids, Number(record.name));
+    } else if (record.kind === 'edge')
+      for (const end of [record.from, record.to]) widen(this.#ends, /^\d+$/.test(end) ? Number(end) : Infinity);
+  }
+
+  /** Throws FormatError if each end can be a position, and one is surely no id. An import would create entities named 0, 1 and so on. */
+  refusePositions(): void {
+    const { min, max } = this.#ends;
+    if (max >= this.#count || (min >= this.#ids.min && max <= this.#ids.max)) return;
+    throw new FormatError(
+      `no node has the id ${min < this.#ids.min ? min : max}, so the edges seem to name their ends by position. Give them the ids, as \`jq -c '.nodes as $n | $n[], (.links[] | (.source, .target) |= $n[.].id)' FILE\` does`,
+    );
+  }
+}
+
+function widen(range: { min: number; max: number }, number: number): void {
+  range.min = Math.min(range.min, number);
+  range.max = Math.max(range.max, number);
 }
 
 const formsMax = 1_000;
