@@ -5,14 +5,18 @@ import { withCluster, type ClusterFlags } from './cluster-access.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ExportSummary } from '#server/import-export/transfer/export-graph.ts';
 import type { ImportOptions } from '#server/import-export/transfer/import-source.ts';
+import type { SeedOptions } from '#server/import-export/transfer/seed-graph.ts';
 import type {
   ExportedGraphSummary,
+  FileFormat,
   FileImportOptions,
   ForeignGraphSummary,
   ImportSummary,
 } from '#server/import-export/transfer/import-file.ts';
 
-interface ImportFlags extends ClusterFlags, Omit<FileImportOptions, 'file' | 'urls' | 'onProgress' | 'onNotice'> {
+interface ImportFlags
+  extends ClusterFlags, Omit<FileImportOptions, 'file' | 'urls' | 'onProgress' | 'onNotice' | 'format'> {
+  readonly format?: FileFormat | 'seed';
   readonly dryRun: boolean;
 }
 
@@ -27,10 +31,10 @@ export function addTransferCommands(program: Command): void {
     .argument('<file>', 'a graph as a text file, also compressed; - for the standard input')
     .description('import a graph from a file; run it again to continue after an interruption')
     .addOption(
-      new Option('--format <format>', 'a list of edges, or what `export` wrote (default: the file tells)').choices([
-        'edges',
-        'jsonl',
-      ]),
+      new Option(
+        '--format <format>',
+        'a list of edges, what `export` wrote (default: the file tells), or a seed',
+      ).choices(['edges', 'jsonl', 'seed']),
     )
     .option('--from <column>', 'the column with the beginning of an edge: its name or number')
     .option('--to <column>', 'the column with the end of an edge')
@@ -51,6 +55,7 @@ export function addTransferCommands(program: Command): void {
     .argument('<file>', 'the entities as JSON, by type; - for the standard input')
     .description('write the entities of a file, with their associations, unless the graph has them already')
     .option('--type <type>', 'the type of the entities, if the file is a plain list of them')
+    .option('--allow-exposure', 'write entities before the associations by which rules hide them', false)
     .action(seedCommand);
   withCluster(program.command('export'))
     .argument('<file>', 'the file; compressed if it ends in .gz; - for standard output')
@@ -63,17 +68,16 @@ export function addTransferCommands(program: Command): void {
     .action(exportCommand);
 }
 
-async function seedCommand(file: string, flags: ClusterFlags & { readonly type?: string }): Promise<void> {
+async function seedCommand(file: string, flags: ClusterFlags & Omit<SeedOptions, 'file'>): Promise<void> {
   const { seedGraph } = await import('#server/import-export/transfer/seed-graph.ts');
   exitAtSignals();
   const summary = await seedGraph({ ...flags, file });
-  const { created, present, leftOut, doubts, commitIndex } = summary;
+  const { created, present, leftOut, timesLeftOut, doubts, commitIndex } = summary;
   for (const doubt of doubts) process.stderr.write(`${file}, ${doubt}\n`);
+  const counted = leftOut.map((name, nth) => `${name} (${timesLeftOut[nth]})`).join(', ');
   const left =
-    leftOut.length === 0
-      ? ''
-      : `Left out, because the cluster sets them or they number the rows: ${leftOut.join(', ')}\n`;
-  const text = `${file}: ${created} entities created, ${present} were there already; last commit ${commitIndex}\n${left}`;
+    counted && `Left out, because they are comments, the cluster sets them, or no field or entity fits: ${counted}\n`;
+  const text = `${file}: ${created} entities ${flags.dryRun ? 'would be ' : ''}created, ${present} were there already; last commit ${commitIndex}\n${left}`;
   process.stdout.write(flags.json ? `${JSON.stringify(summary)}\n` : text);
 }
 
@@ -84,14 +88,20 @@ function names(text: string): readonly string[] {
   return found;
 }
 
-async function importCommand(file: string, flags: ImportFlags): Promise<void> {
+async function importCommand(file: string, { format: given, ...flags }: ImportFlags): Promise<void> {
+  if (given === 'seed') {
+    const { edge, from, to, id, columns, skipErrors, allowIncomplete } = flags;
+    if ([edge, from, to, id, columns, skipErrors, allowIncomplete].some(Boolean))
+      throw new UsageError('A seed takes only --type, --dry-run and --allow-exposure.');
+    return seedCommand(file, flags);
+  }
   const { json, dryRun } = flags;
   const { importFile, tryImport } = await import('#server/import-export/transfer/import-file.ts');
   const print = (summary: object, text: string): void =>
     void process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
   const onNotice = (text: string): void => void process.stderr.write(`${text}\n`);
   await withBar(json, async (onProgress) => {
-    const source = { ...flags, file, onProgress, onNotice };
+    const source = { ...flags, ...(given && { format: given }), file, onProgress, onNotice };
     if (dryRun) {
       const found = await tryImport(source);
       return () => print(found, describeDryRun(file, found));
@@ -208,7 +218,7 @@ function describeGraphImport(summary: ExportedGraphSummary): string {
   );
 }
 
-function describeImport(summary: ForeignGraphSummary, { type, edge }: ImportFlags): string {
+function describeImport(summary: ForeignGraphSummary, { type, edge }: Pick<ImportFlags, 'type' | 'edge'>): string {
   const { people, peopleCreated, peopleChanged, friendships, friendshipsReplayed, linesDoneBefore } = summary;
   const changed = peopleChanged > 0 ? `, ${peopleChanged} changed` : '';
   const edges = edge ?? (type === undefined || type === 'User' ? 'friendships' : 'associations');

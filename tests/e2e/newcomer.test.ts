@@ -1,17 +1,12 @@
-// Goal: a newcomer finds a friend, talks, leaves with her data and comes back with it. Method: one walk in a real browser, in which each new screen is
+// Goal: a newcomer finds a friend, talks, and leaves. Method: one walk in a real browser, in which each new screen is
 // checked in every look. The other person acts through the API.
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import type { Page } from 'playwright-core';
-import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields } from '#server/client/client.ts';
-import { startSteadyCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { chooseFile, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';
-import { savedFile } from './saved-file.ts';
 import { serveSuite, startBoundMs } from './served-client.ts';
 
 const picture = fileURLToPath(new URL('../../web/pictures/person.png', import.meta.url));
@@ -160,14 +155,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await expectFocus('section');
   });
 
-  it('deletes her account with her statuses, and imports a file of 0.6.0 with them here and elsewhere', async () => {
-    const all =
-      '{ statuses { nodes { text pictures author { handle picture } inReplyTo { text } likedBy { totalCount } } } }';
-    const before = await suite.graph.query(all);
-    const file = join(testFolder(), 'ada.json');
-    writeFileSync(file, JSON.stringify(await savedFile(suite.cluster.urls[0] ?? '', 'ada', { hasAccounts: true })));
-    await chooseFile(page, 'Import a file', file);
-    await page.getByText('Nothing new').waitFor();
+  it('deletes her account with her statuses', async () => {
     await page.getByLabel('Also delete my statuses').check();
     const remove = async (given: string): Promise<void> => {
       await page.getByLabel('Password', { exact: true }).last().fill(given);
@@ -177,19 +165,8 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await page.getByText('The password is wrong.').waitFor();
     await remove(password);
     await signUp();
-    expect(await suite.graph.query(all)).toMatchObject({ statuses: { nodes: [{ text: question }] } });
-    await chooseFile(page, 'Import a file', file);
-    await page.getByText('1 new item').waitFor();
-    expect(await suite.graph.query(all)).toEqual(before);
-
-    // Another cluster has neither her pictures nor Bob.
-    const other = await startSteadyCluster({ nodes: 1, env: { INSTAFACE_ACCOUNTS: '1' } });
-    onTestFinished(() => other.stop());
-    await page.goto(`${other.urls[0]}/settings`);
-    await signUp();
-    await chooseFile(page, 'Import a file', file);
-    await page.getByText('1 new item').waitFor();
-    await follow('Home');
-    await cardOf('at nine').locator('img[data-loaded]').nth(1).waitFor();
+    expect(await suite.graph.query('{ statuses { nodes { text } } }')).toMatchObject({
+      statuses: { nodes: [{ text: question }] },
+    });
   });
 });

@@ -4,7 +4,6 @@ import { askForData } from '../support/cluster/cluster-process.ts';
 import { writeBatch } from '../support/load/write-batch.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { actAs, axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
-import { savedFile } from './saved-file.ts';
 import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -98,28 +97,6 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await card.waitFor({ state: 'detached' });
     await Promise.all([page.waitForEvent('close'), page.close({ runBeforeUnload: true })]);
     await expect.poll(found).toEqual({ searchStatuses: { totalCount: 0 } });
-    await close();
-  });
-
-  it('and all other data of a person are read from a file that 0.6.0 has saved', async () => {
-    const { page, troubles, close } = await openAs(4, `/u/${suite.graph.people[4]?.id}?view=props`);
-    const text = JSON.stringify(await savedFile(suite.cluster.urls[0] ?? '', 'leslie.lamport'));
-
-    const read = async (content: string): Promise<void> => {
-      const [chooser] = await Promise.all([
-        page.waitForEvent('filechooser'),
-        page.getByRole('button', { name: 'Import a file' }).click(),
-      ]);
-      await chooser.setFiles({ name: 'own.json', mimeType: 'application/json', buffer: Buffer.from(content) });
-    };
-    await read(text);
-    await page.getByText('own.json: Nothing new').waitFor();
-    await read(text.replace('Status 4 of', 'A new status by'));
-    await page.getByText('own.json: 1 new item').waitFor();
-    await read('{ "Status": [\n{ "text": "Hello", "author": "nobody" }] }');
-    await page.getByText('own.json, line 2: neither the file nor the graph has a User nobody').waitFor();
-    expect(await axeViolations(page)).toEqual([]);
-    expect(troubles).toEqual([]);
     await close();
   });
 

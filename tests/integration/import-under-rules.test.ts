@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { newFolder } from '#tests/functions/app-with-functions.ts';
 import { importFile, type FileImportOptions } from '#server/import-export/transfer/import-file.ts';
+import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
 
 const schema = `
   type Person @entity(key: "key", plural: "people") @subject @access(read: ["everybody"], write: ["everybody"]) {
@@ -61,7 +62,11 @@ async function watchedGraph(env: Readonly<Record<string, string>> = {}) {
     writeFileSync(file, text);
     return (await importFile({ file, urls: [graph.url], onProgress: () => {}, ...options })).summary;
   };
-  return { put, seenByEve, batches, stored: (list?: string) => keysFor(graph, list) };
+  const seed = (content: object) => {
+    writeFileSync(file, JSON.stringify(content));
+    return seedGraph({ file, urls: [graph.url] });
+  };
+  return { put, seed, seenByEve, batches, stored: (list?: string) => keysFor(graph, list) };
 }
 
 test('an export shows nothing in between, keeps its order, and goes on after an interruption', async () => {
@@ -83,6 +88,14 @@ test('a row is hidden by its foreign key, or by that of a later row, also in a l
   await put(['key,author,replaces,next', 'old,bob,,', ...circle, 'new,bob,old,'].join('\n'), { type: 'Post' });
   expect([...seenByEve]).toEqual(['new']);
   expect(await stored()).toHaveLength(602);
+});
+
+test('a seed of several commits writes a list before what it hides', async () => {
+  const { seed, seenByEve, stored } = await watchedGraph();
+  const Post = [...many('p').map((key) => ({ key, author: 'ada' })), { key: 'open' }];
+  await seed({ Person: [{ key: 'eve' }, { key: 'ada', blocked: ['eve'] }], Post });
+  expect([...seenByEve]).toEqual(['open']);
+  expect(await stored()).toHaveLength(601);
 });
 
 test('what a skipped line would hide is left out too', async () => {

@@ -94,6 +94,42 @@ describe.each(['import', 'seed'])('%s', (way) => {
   });
 });
 
+describe('a seed whose trigger needs a list', () => {
+  const types = `type Person @entity(key: "name") { name: String! }
+    type Firm @entity(key: "name") { name: String! admins: [Person!]! founder: Person! sites: [Site!]! @association(of: "firm") }
+    type Site @entity { firm: Firm! }`;
+  const functions = `export function Firm(now) { if (now && now.admins.count * now.sites.count === 0) throw new Error('a firm needs an admin and a site'); }`;
+  const names = Array.from({ length: 70 }, (_, nth) => `n${nth}`);
+  const Person = ['ada', ...names].map((name) => ({ name }));
+  const Firm = names.map((name) => ({ name, admins: [name], founder: 'ada' }));
+
+  const Site = names.map((firm) => ({ firm }));
+
+  async function seed(content: object) {
+    countOnlyProcessorTime();
+    const { folder, graph } = await appWith(types, functions, { memory: true, social: false, port: 0 });
+    const file = join(folder, 'seed.json');
+    writeFileSync(file, JSON.stringify(content).replaceAll('{"name"', '\n{"name"'));
+    await seedGraph({ file, urls: [graph.url ?? ''] });
+    return graph.query('{ firms(where: { admins: { some: {} } }) { totalCount } }');
+  }
+
+  test.each([[{ Person, Firm, Site }], [{ Site, Firm, Person }]])(
+    'is written in any length and order: %#',
+    async (content) => {
+      expect(await seed(content)).toEqual({ firms: { totalCount: 70 } });
+    },
+  );
+
+  test.each([
+    [{ name: 'bad', founder: 'ada' }, 'line 2: a firm needs an admin'],
+    [{ name: 'bad', founder: 'ada', admins: ['n69'] }, 'line 2: a firm needs an admin'],
+    [{ name: 'bad', admins: ['n69'] }, 'line 2: founder is required'],
+  ])('is still refused for %j', async (bad, message) => {
+    await expect(seed({ Firm: [bad, ...Firm], Person, Site })).rejects.toThrow(message);
+  });
+});
+
 test('a migration shortens its pages if their triggers are slow', async () => {
   const { all, urls, write } = await open(
     'seed',

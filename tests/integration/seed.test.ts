@@ -4,8 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { type SeedSummary } from '#server/import-export/seed/write-seed.ts';
-import { seedGraph } from '#server/import-export/transfer/seed-graph.ts';
+import { seedGraph, type SeedSummary } from '#server/import-export/transfer/seed-graph.ts';
 import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { keyOfPicture, filePath } from '#server/modules/files/stored-files.ts';
@@ -394,7 +393,8 @@ test('an entity of the graph is named by its id, and left out if its time differ
   for (const created of [1, 0])
     expect(await seed({ Ride: [{ to: 'Away', back: { $existing, createdAt } }] })).toMatchObject({ created });
   expect((await latest()).back).toEqual({ to: 'Home' });
-  await seed({ Ride: [{ to: 'Far', back: { $existing, createdAt: '2020-01-01T00:00:00.000Z' } }] });
+  const gone = { $existing, createdAt: '2020-01-01T00:00:00.000Z' };
+  expect(await seed({ Ride: [{ to: 'Far', back: gone }] })).toMatchObject({ leftOut: ['$existing'] });
   expect((await latest()).back).toBeNull();
   await expect(seed({ Ride: [{ to: 'Far', back: { $existing } }] })).rejects.toThrow('with createdAt beside it');
 });
@@ -452,5 +452,56 @@ test('the rows of Supabase may be numbered, and have lists and JSON as strings',
         { tags: ['sea', 'boat'], meta: { a: 1 } },
       ],
     },
+  });
+});
+
+test('a type or field may be called comment, and what is left out is counted', async () => {
+  const types = `type Post @entity(key: "slug") { slug: String! comment: String } type Comment @entity { text: String! post: Post! }`;
+  const into = await startPatiently({ schema: types, social: false, memory: true, port: 0 });
+  onTestFinished(() => into.stop());
+  const file = {
+    comment: 'a note',
+    Post: [{ slug: 'a', comment: 'data', _comment: 'a note', type: 'essay' }],
+    Comment: [{ text: 'well', comment: 'a note', post: { id: 'a', '//': 'a note' } }],
+  };
+  expect(await seed(file, { into })).toMatchObject({
+    created: 2,
+    leftOut: ['comment', 'type', '_comment', '//'],
+    timesLeftOut: [2, 1, 1, 1],
+  });
+  expect(await into.query('{ comments { nodes { text post { comment } } } }')).toEqual({
+    comments: { nodes: [{ text: 'well', post: { comment: 'data' } }] },
+  });
+  const ofFirestore = { meta: { version: 1 }, __collections__: { comment: { c1: { text: 'so', post: 'a' } } } };
+  expect(await seed(ofFirestore, { into })).toMatchObject({ created: 1, leftOut: ['meta'] });
+});
+
+test('lists and circles may be longer than a commit', async () => {
+  const emails = Array.from({ length: 1_100 }, (_, nth) => `${nth}@long`);
+  const Ride = Array.from({ length: 400 }, (_, id) => ({ id, to: `Ring ${id}`, back: (id + 1) % 400 }));
+  await seed({
+    Neighbour: emails.map((email) => ({ email, name: 'Rider' })),
+    Ride: [...Ride, { to: 'Full', riders: emails }],
+  });
+  const last = { to: 'Ring 399', back: { to: 'Ring 0' } };
+  expect(await graph.query('{ rides(first: 2) { nodes { to back { to } riders { totalCount } } } }')).toMatchObject({
+    rides: { nodes: [{ to: 'Full', riders: { totalCount: 1_100 } }, last] },
+  });
+});
+
+test('the file in which the page of 0.6.0 saved the data of a person is written once', async () => {
+  const into = await startPatiently({ memory: true, port: 0 });
+  onTestFinished(() => into.stop());
+  const createdAt = '2026-01-05T00:00:00.000Z';
+  const file = {
+    User: [{ handle: 'ada', name: 'Ada', bio: null, properties: {}, '// friends': ['bob'], likes: ['s1'] }],
+    Status: [{ id: 's1', text: 'Hello', properties: {}, author: 'ada', createdAt }],
+    $files: {},
+  };
+  for (const created of [2, 0]) expect(await seed(file, { into })).toMatchObject({ created, leftOut: ['// friends'] });
+  expect(
+    await into.query('{ statuses { nodes { text createdAt author { handle } likedBy { totalCount } } } }'),
+  ).toEqual({
+    statuses: { nodes: [{ text: 'Hello', createdAt, author: { handle: 'ada' }, likedBy: { totalCount: 1 } }] },
   });
 });

@@ -88,3 +88,17 @@ test.each([
   expect(stdout).toMatch(ending);
   expect(stdout).not.toContain('friendships');
 });
+
+test('a seed is a format of import, which also tries it', async () => {
+  const files = { 'posts.json': '{ "Post": [{ "slug": "a", "version": 3 }] }' };
+  const { graph, folder } = await appWith('type Post @entity(key: "slug") { slug: String! }', files, {
+    memory: true,
+    social: false,
+    port: 0,
+  });
+  const run = (...options: string[]) =>
+    start(folder, 'import', join(folder, 'posts.json'), '--url', graph.url, ...options).ended;
+  expect((await run()).stderr).toContain('a seed needs --format seed');
+  expect((await run('--format', 'seed', '--dry-run')).stdout).toContain('1 entities would be created');
+  expect((await run('--format', 'seed')).stdout).toMatch(/1 entities created, .*\nLeft out, .*: version \(1\)/);
+});

@@ -182,7 +182,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     packages: ['node:', 'commander', 'cli-progress', 'graphql-ws', 'ws'],
   },
   'server/build': { imports: ['server/config'], packages: ['node:', 'vite'] },
-  web: { imports: ['schema', 'server/client', 'server/graph/posts', 'server/import-export/seed'], packages: ['*'] },
+  web: { imports: ['schema', 'server/client', 'server/graph/posts'], packages: ['*'] },
   // An app like those that install the package. It has its own packages.
   'docs/example-app': { imports: [], packages: ['*'] },
   'docs/photo-app': { imports: [], packages: ['*'] },

@@ -5,7 +5,6 @@ import { currentToken, useMay } from '../connection/token.ts';
 import { viewedPerson } from '../connection/viewed-person.ts';
 import { useApp } from '../data/app/use-app.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
-import { FileImport } from '../social/actions/file-import.tsx';
 import { Friendship, MuteButton } from '../social/people/friendship.tsx';
 import { PersonLine } from '../social/people/person-line.tsx';
 import { useAvoided } from '../social/people/use-avoided.ts';
@@ -39,7 +38,6 @@ export function SettingsPage(): ReactNode {
       {isSignedIn && section('Account', <OwnAccount />)}
       {user && <Avoided type="blocks" title="Blocked people" means="Neither of you sees the other’s statuses." />}
       {user && <Avoided type="mutes" title="Muted people" means="They are left out of Home and your notifications." />}
-      {user && <FileImport />}
       {(isSignedIn || isOfOwnIssuer) && (
         <details name="account">
           <summary>Get a copy of all your data</summary>

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FormatOptions } from './format-options.ts';
-import { recordsOf as read } from './testing/records-of.ts';
+import { graphOf as graphOfText, recordsOf as read } from './testing/records-of.ts';
 
 async function* linesOf(values: readonly unknown[]): AsyncGenerator<readonly string[]> {
   yield values.map((value) => (typeof value === 'string' ? value : JSON.stringify(value)));
@@ -100,8 +100,11 @@ test('edges that name their ends by position are refused, wherever the nodes sta
   const edges = ['{"source":0,"target":1}', '{"source":1,"target":2}'];
   const nodes = (...ids: readonly unknown[]) => ids.map((id) => JSON.stringify({ id }));
   for (const named of [nodes('ana', 'ben', 'cem'), nodes(1, 2, 3)])
-    for (const lines of [[...named, ...edges], [...edges, ...named]])
-      await expect(graphOf(lines.join('\n'))).rejects.toThrow(/no node has the id 0, .* by position/);
+    for (const lines of [
+      [...named, ...edges],
+      [...edges, ...named],
+    ])
+      await expect(graphOfText(lines.join('\n'))).rejects.toThrow(/no node has the id 0, .* by position/);
   for (const named of [nodes(2, 0, 1), nodes('ana'), nodes()])
-    expect(await graphOf([...named, ...edges].join('\n'))).toContain('1 2');
+    expect(await graphOfText([...named, ...edges].join('\n'))).toContain('1 2');
 });

@@ -21,7 +21,7 @@ export function isOtherJsonLine(line: string): boolean {
   const lists = Object.keys(found).filter((name) => isRow((found[name] as readonly unknown[] | null)?.[0]));
   if (lists.length > 0 && !isOfNeo4j(found))
     throw new FormatError(
-      `one JSON object holds everything: one object a line is wanted, which \`jq -c '${lists.map((name) => `.${/^\w+$/.test(name) ? name : JSON.stringify(name)}[]`).join(', ')}' FILE\` writes`,
+      `one JSON object holds everything: one object a line is wanted, which \`jq -c '${lists.map((name) => `.${/^\w+$/.test(name) ? name : JSON.stringify(name)}[]`).join(', ')}' FILE\` writes; a seed needs --format seed`,
     );
   return true;
 }

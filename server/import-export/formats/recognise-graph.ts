@@ -96,11 +96,15 @@ function isXml(first: string): boolean {
 
 function refuseOtherJson(sample: readonly string[], first: string): void {
   if (first.startsWith('['))
-    throw new FormatError('a list of JSON: one object a line is wanted, which `jq -c .[] FILE` writes');
+    throw new FormatError(
+      'a list of JSON: one object a line is wanted, which `jq -c .[] FILE` writes; a seed needs --format seed',
+    );
   try {
     JSON.parse(first);
   } catch {
     if (sample.some((line) => line.startsWith('}')) && first.length < 3)
-      throw new FormatError('JSON over several lines: one object a line is wanted, which `jq -c . FILE` writes');
+      throw new FormatError(
+        'JSON over several lines: one object a line is wanted, which `jq -c . FILE` writes; a seed needs --format seed',
+      );
   }
 }

@@ -46,7 +46,7 @@ function isRounded(written: string): boolean {
   return /^-?\d+$/.test(written) ? !isKept(written) : /^-?\d/.test(written) && !Number.isFinite(Number(written));
 }
 
-/** JSON has no comments, so people write them as members. */
+/** JSON has no comments, so people write them as members. A type or a field may have such a name too. */
 export function isComment(name: string): boolean {
   return /^(?:\/\/|[$_]?comment$|\$schema$)/i.test(name);
 }
@@ -83,7 +83,7 @@ class Reader {
     const members = new Map<string, unknown>();
     for (let written = this.next(); written !== '}'; written = this.next()) {
       const name = JSON.parse(written) as string;
-      if (members.has(name) && !isComment(name))
+      if (members.has(name) && (!isComment(name) || /^\w/.test(name)))
         throw new TextFileError(
           this.#file,
           `${name} occurs twice in the object that begins in line ${line}: join the two`,

@@ -1,9 +1,9 @@
 import { jsonIn, type PropertyValue } from '#server/import-export/formats/cell-values.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
-import type { JsonObject, LocatedJson } from './located-json.ts';
+import { isComment, type JsonObject, type LocatedJson } from './located-json.ts';
 import { isObject, stringOrJson } from '#server/import-export/formats/json-values.ts';
-import { endsIn, groupsIn, isOfCluster, itemsIn, entityParts, SeedError } from './seed-forms.ts';
+import { endsIn, filesMember, isOfCluster, itemsIn, entityParts, SeedError } from './seed-forms.ts';
 import type { SeedItem } from './seed-forms.ts';
 import { namedIn, type SeedAssociation, type SeedProperty, type SeedType } from './seed-types.ts';
 import { inLine, SeedValues } from './seed-values.ts';
@@ -46,8 +46,8 @@ export interface SeedFile extends LocatedJson {
 export class SeedReader {
   readonly #file: SeedFile;
   readonly entities: SeedEntity[] = [];
-  /** Fields that are left out, because the cluster sets them or they number the rows. */
-  readonly leftOut = new Set<string>();
+  /** How often each member is left out: comments, the numbers of rows, and what the cluster sets. */
+  readonly leftOut = new Map<string, number>();
   /** By type and name: what the file calls an entity, and the values of its unique properties. */
   readonly #named = new Map<string, SeedEntity>();
   /** Those that are nested in no other one. */
@@ -88,7 +88,14 @@ export class SeedReader {
 
   #readGroups(value: JsonObject): void {
     const { lines } = this.#file;
-    for (const [name, group] of groupsIn(value)) {
+    // Firestore has the lists in a member of their own.
+    const { __collections__: collections, [filesMember]: _, ...others } = value;
+    if (isObject(collections)) for (const name of Object.keys(others)) this.#leaveOut(name);
+    for (const [name, group] of Object.entries(isObject(collections) ? collections : others)) {
+      if (isComment(name) && !(/^comment$/i.test(name) && this.#typeNamed(name) && typeof group === 'object')) {
+        this.#leaveOut(name);
+        continue;
+      }
       const line = (isObject(group) ? lines.get(group) : undefined) ?? lines.get(value) ?? 1;
       const type = this.#typeNamed(name) ?? this.#refuse(line, this.#noType(name));
       const items = itemsIn(group) ?? this.#refuse(line, `${name} must be a list of entities: [{ … }]`);
@@ -112,7 +119,8 @@ export class SeedReader {
   }
 
   #add(type: SeedType, { name, fields }: SeedItem, line: number, isNested = false): SeedEntity {
-    const { id, values } = entityParts(fields, (field) => type.properties.has(field) || type.associations.has(field));
+    const { id, type: named, values } = entityParts(fields, (field) => declares(type, field));
+    if (named !== null && this.#typeNamed(named) !== type) this.#leaveOut('type');
     const properties: Values = new Map();
     const given = new Map<string, string>();
     const further: Values = new Map();
@@ -121,6 +129,10 @@ export class SeedReader {
     // Supabase numbers the rows in `idx`, and writes the values of JSON columns as strings.
     const isOfSupabase = Number.isInteger(fields['idx']) && namedIn(type.properties, 'idx') === undefined;
     for (const [field, written] of values) {
+      if (isCommentIn([type], field)) {
+        this.#leaveOut(field);
+        continue;
+      }
       const property = namedIn(type.properties, field);
       const value =
         isOfSupabase && property?.kind === 'given'
@@ -133,7 +145,7 @@ export class SeedReader {
         for (const [name, each] of Object.entries(value)) further.set(name, each as PropertyValue | null);
       else if (property !== undefined) this.#setValue(properties, property, value, line);
       else if (this.#file.maySetCreatedAt && plain(field) === 'createdat') createdAt = value;
-      else if (isOfSupabase && field === 'idx') this.leftOut.add(field);
+      else if (isOfSupabase && field === 'idx') this.#leaveOut(field);
       else {
         const association = this.#associationOf(type, field, line);
         if (association !== null) links.push([association, value]);
@@ -200,7 +212,7 @@ export class SeedReader {
       const fields = [...type.properties.keys(), ...type.associations.keys()].join(', ');
       this.#refuse(line, `${type.type} has no field ${field}. It has ${fields}`);
     }
-    this.leftOut.add(field);
+    this.#leaveOut(field);
     return null;
   }
 
@@ -218,10 +230,11 @@ export class SeedReader {
         return property === undefined;
       });
       const parts = entityParts(Object.fromEntries(own), () => false);
+      const targets = association.targets.flatMap((each) => this.#file.types.get(each) ?? []);
       if ('$existing' in fields) {
         const to = this.#existing(this.#typeAt(association, parts.type, ofEnd), fields, ofEnd);
         join(from, { association, to, properties });
-      } else if (parts.values.length > 0) {
+      } else if (parts.values.some(([each]) => !isCommentIn(targets, each))) {
         const type = this.#typeAt(association, parts.type, ofEnd);
         const to = this.#add(
           type,
@@ -231,6 +244,7 @@ export class SeedReader {
         );
         join(from, { association, to, properties });
       } else {
+        for (const [comment] of parts.values) this.#leaveOut(comment);
         const meant = name ?? parts.id ?? this.#refuse(ofEnd, `${field}: which one? Name it by its key or its id`);
         this.#references.push(() =>
           join(from, { association, to: this.#meant(association, meant, ofEnd), properties }),
@@ -271,6 +285,10 @@ export class SeedReader {
     return this.#register({ type, line, isMentioned: true, properties, further: new Map(), links: [] }, [], true);
   }
 
+  #leaveOut(name: string): void {
+    this.leftOut.set(name, (this.leftOut.get(name) ?? 0) + 1);
+  }
+
   #typeNamed(name: string): SeedType | undefined {
     // As in `public.tools`.
     const wanted = plain(name.split('.').at(-1) ?? '');
@@ -287,6 +305,15 @@ export class SeedReader {
   #refuse(line: number, cause: string): never {
     throw new SeedError(`${this.#file.file}, line ${line}: ${cause}. Nothing was written.`);
   }
+}
+
+function declares({ properties, associations }: SeedType, field: string): boolean {
+  return properties.has(field) || associations.has(field);
+}
+
+/** Whether a member of an entity is a comment, and no field of one of these types. */
+function isCommentIn(types: readonly SeedType[], field: string): boolean {
+  return isComment(field) && !types.some((type) => declares(type, field) || declares(type, field.toLowerCase()));
 }
 
 function unquotedJson(value: unknown): unknown {

@@ -1,7 +1,7 @@
 /** The forms in which people write entities in JSON, and in which exports of Firebase, Prisma, Supabase and MongoDB have them. */
 import { ofEveryEntity, plain } from '#server/import-export/formats/columns.ts';
 import { isObject, plainValue, stringOrJson } from '#server/import-export/formats/json-values.ts';
-import { isComment, type JsonObject } from './located-json.ts';
+import type { JsonObject } from './located-json.ts';
 
 /** Beside the types: the files to which entities refer. */
 export const filesMember = '$files';
@@ -24,14 +24,6 @@ export function isOfCluster(field: string): boolean {
   return fieldsOfCluster.has(plain(field));
 }
 
-/** The groups of entities, by the names of their types. */
-export function groupsIn(value: JsonObject): readonly (readonly [name: string, group: unknown])[] {
-  const { __collections__: collections } = value;
-  return Object.entries(isObject(collections) ? collections : value).filter(
-    ([name]) => !isComment(name) && name !== filesMember,
-  );
-}
-
 /** A list of entities, an object that names them, or a single one. Null: something else. */
 export function itemsIn(group: unknown): readonly SeedItem[] | null {
   if (Array.isArray(group)) return group.every(isObject) ? group.map((fields) => ({ fields })) : null;
@@ -48,7 +40,7 @@ function namedItems(group: JsonObject): readonly SeedItem[] | null {
 export function entityParts(fields: JsonObject, hasProperty: (name: string) => boolean) {
   // Firestore has the lists below an entity apart from its values.
   const { __collections__: lists, ...own } = fields;
-  const all = Object.entries({ ...own, ...(isObject(lists) ? lists : {}) }).filter(([name]) => !isComment(name));
+  const all = Object.entries({ ...own, ...(isObject(lists) ? lists : {}) });
   const isType = (name: string): boolean => /^(?:type|__typename|_type)$/.test(name) && !hasProperty(name);
   const isId = (name: string): boolean => /^_?id$/.test(name);
   const first = (isIt: (name: string) => boolean): string | null => {

@@ -18,6 +18,7 @@ export interface SeedAssociation {
   readonly type: string;
   readonly inverse: string | null;
   readonly isList: boolean;
+  readonly isRequired: boolean;
   /** The entity types at its other end. */
   readonly targets: readonly string[];
   readonly properties: ReadonlyMap<string, SeedProperty>;

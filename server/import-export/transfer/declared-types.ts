@@ -30,8 +30,6 @@ export interface ForeignKey {
   readonly type: string;
   readonly to: NamedKind;
   readonly isRequired: boolean;
-  /** The operation that makes it lead from one id to another, in place of where it led before. */
-  readonly operation: (from: string, to: string) => object;
 }
 
 export interface ImportKinds {
@@ -145,13 +143,10 @@ function noAssociation(edge: string | undefined, type: string | undefined, types
 
 function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): ImportKinds {
   const kind = namedKind(owner);
-  const foreignKeys = owner.associations.flatMap(({ field, input, type, isList, isRequired, to, properties }) => {
+  const foreignKeys = owner.associations.flatMap(({ field, type, isList, isRequired, to }) => {
     const target = to.length === 1 ? types.find((each) => each.type === to[0]) : undefined;
     if (isList || target === undefined) return [];
-    const operation = (from: string, id: string): object => ({
-      [owner.update]: { id: from, [input]: properties.length === 0 ? id : { id } },
-    });
-    return [[field, { field, type, to: namedKind(target), isRequired, operation }] as const];
+    return [[field, { field, type, to: namedKind(target), isRequired }] as const];
   });
   return {
     from: kind,

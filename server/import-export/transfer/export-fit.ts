@@ -6,7 +6,7 @@ import { GraphError, type Client } from '#server/client/client.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
-import { inRequests, lookUp, type UniqueValue } from '#server/import-export/seed/look-up.ts';
+import { inRequests, lookUp, type UniqueValue } from './find/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
 export const adviceOnConflict = 'import the file into an empty cluster, such as one that `up --no-demo` starts';
@@ -164,7 +164,7 @@ function uniqueValuesOf({ properties }: Entity, type: DeclaredType): readonly Un
       const value = namesOf(type, property)
         .map((name) => properties?.[name])
         .find((each) => each !== undefined);
-      return typeof value === 'string' ? [{ singular: type.singular, property, value }] : [];
+      return typeof value === 'string' ? [{ type: type.type, singular: type.singular, property, value }] : [];
     });
 }
 

@@ -3,7 +3,7 @@ import type { Client } from '#server/client/client.ts';
 import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
 import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
-import { fittingPage } from '#server/import-export/seed/look-up.ts';
+import { fittingPage } from './find/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
 import { healthAt } from '#server/client/node-health.ts';

@@ -3,9 +3,9 @@ import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ImportKinds, NamedKind } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
+import { keyWithoutSpaces, type EntityNames } from './find/entity-names.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
-import { inRequests } from '#server/import-export/seed/look-up.ts';
+import { inRequests } from './find/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
 export function splitForeignKeys(
@@ -48,13 +48,14 @@ export async function checkForeignKeys(graph: CheckedGraph, { client, file, know
       yield records
         .filter(isAssociation)
         .filter(
-          ({ foreignKey, to }) => foreignKey && inFile.get(`${foreignKey.to.type} ${keyWithoutSpaces(to)}`) === null,
+          ({ foreignKey, to }) =>
+            foreignKey?.to && inFile.get(`${foreignKey.to.type} ${keyWithoutSpaces(to)}`) === null,
         );
     }
   };
   try {
     for await (const some of inRequests(toOthers())) {
-      const names = some.flatMap(({ foreignKey, to }) => (foreignKey ? [{ kind: foreignKey.to, name: to }] : []));
+      const names = some.flatMap(({ foreignKey, to }) => (foreignKey?.to ? [{ kind: foreignKey.to, name: to }] : []));
       const missing = some[(await known.lookUp(client, names)).indexOf(null)];
       if (missing === undefined) continue;
       throw new UsageError(
@@ -100,15 +101,13 @@ function isAssociation(record: ImportRecord): record is AssociationRecord {
 
 /** Why an association cannot be sent although its line was read. */
 export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignKey' | 'to'>): string {
-  if (foreignKey === undefined) return 'one of its ends was refused, or does not exist';
+  if (foreignKey?.to === undefined) return 'one of its ends was refused, or does not exist';
   return `${foreignKey.field}: there is no ${foreignKey.to.type} ${to}`;
 }
 
 /** Sets a foreign key, or adds any other association. */
 export function associationOperation(edge: AssociationRecord, from: string, to: string): object {
   const { type, time, properties, foreignKey } = edge;
-  if (foreignKey !== undefined)
-    return time === null ? foreignKey.operation(from, to) : { setAssociation: { from, type, to, time } };
   const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
-  return { addAssociation: { from, type, to, ...more } };
+  return { [foreignKey === undefined ? 'addAssociation' : 'setAssociation']: { from, type, to, ...more } };
 }

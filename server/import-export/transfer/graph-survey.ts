@@ -9,7 +9,7 @@ import type { FileValues } from '#server/import-export/formats/file-values.ts';
 import { type Habits } from '#server/import-export/formats/column.ts';
 import { SumRows } from '#server/import-export/formats/sum-rows.ts';
 import { type ImportKinds } from './declared-types.ts';
-import { keyWithoutSpaces } from './entity-names.ts';
+import { keyWithoutSpaces } from './find/entity-names.ts';
 import { RepeatedItems } from './repeated-items.ts';
 
 interface SurveyOptions {

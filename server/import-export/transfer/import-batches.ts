@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
-import type { AssociationRecord, CheckedGraph, EntityRecord, SentRecord } from './import-records.ts';
+import type { AssociationRecord, SentGraph, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
 import { askForDeclaredTypes, maySetCreatedAt } from '#server/import-export/seed/declared-entities.ts';
-import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/import-export/seed/send-lines.ts';
-import type { BatchAnswer, BatchTarget, LineOperation } from '#server/import-export/seed/send-lines.ts';
+import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
+import type { BatchAnswer, BatchTarget, LineBatch, LineOperation } from './send-lines.ts';
 import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
 import { anyRead, type ImportKinds } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
@@ -20,7 +20,7 @@ export interface GraphImport {
   readonly options: EdgeImportOptions;
   readonly target: ImportTarget;
   readonly notes: DiskMap;
-  /** The types that the command names. Null if the file is an export, which names its types itself. */
+  /** The types that the command names. Null for an export or a seed, which names its types itself. */
   readonly kinds: ImportKinds | null;
 }
 
@@ -66,81 +66,81 @@ export function keyOfContent(lines: readonly LineOperation[]): string {
   return `import:${createHash('sha256').update(JSON.stringify(operations)).digest('base64url')}`;
 }
 
-type Weighed = Pick<AssociationRecord, 'line' | 'foreignKey'>;
-
-/** For the leader, a foreign key is two operations: it changes the entity, and sets the association. */
-export function operationsIn(records: readonly Weighed[]): number {
-  return records.length + records.filter(({ foreignKey }) => foreignKey !== undefined).length;
+/** Records that are written in one commit. */
+export interface Group {
+  readonly entities: readonly EntityRecord[];
+  readonly associations: readonly AssociationRecord[];
+  /** The keys of the entities without which rules would show too much of it. */
+  readonly needs: readonly string[];
 }
 
-/** The lines in batches that a node takes: of this many operations and bytes at most. */
-export function batchesOf<Line extends LineOperation & Weighed>(
-  lines: readonly Line[],
-  target: BatchTarget,
-): readonly (readonly Line[])[] {
-  return [...inBatches(lines, target, (line) => ({ operations: operationsIn([line]), content: line.operation }))];
+export function groupOf(record: SentRecord): Group {
+  return record.kind === 'node'
+    ? { entities: [record], associations: [], needs: [] }
+    : { entities: [], associations: [record], needs: [] };
 }
 
-/** The same for items of several operations, which stay together. */
-export function* inBatches<Item>(
-  items: Iterable<Item>,
-  target: BatchTarget,
-  sizeOf: (item: Item) => { readonly operations: number; readonly content: object },
-): Generator<readonly Item[]> {
-  let batch: Item[] = [];
+export function recordsOf({ entities, associations }: Group): readonly SentRecord[] {
+  return [...entities, ...associations];
+}
+
+/** For the leader, a foreign key is two operations. */
+export function sizeOf(group: Group) {
+  const content = recordsOf(group).map(({ properties }) => properties);
+  return { operations: content.length + group.associations.filter(({ foreignKey }) => foreignKey).length, content };
+}
+
+/** The groups in batches that a node takes: of so many operations and bytes at most. */
+export function* inBatches(groups: Iterable<Group>, target: BatchTarget): Generator<readonly Group[]> {
+  let batch: Group[] = [];
   let [count, bytes] = [0, 0];
-  for (const item of items) {
-    const { operations, content } = sizeOf(item);
+  for (const group of groups) {
+    const { operations, content } = sizeOf(group);
     // A character has up to three bytes.
     const size = JSON.stringify(content).length * 3;
     if (count > 0 && (count + operations > operationsPerBatch(target) || bytes + size > bytesPerBatch)) {
       yield batch;
       [batch, count, bytes] = [[], 0, 0];
     }
-    batch.push(item);
+    batch.push(group);
     count += operations;
     bytes += size;
   }
   if (count > 0) yield batch;
 }
 
-export interface RecordOperation extends LineOperation {
-  readonly record: SentRecord;
-}
-
 export type EntityKeys = Pick<EntityWriter, 'keyOf' | 'keysOfEnds'>;
 
-/** The ids of the entities that an association joins. Undefined: the cluster refused that entity. */
-export type FindEnds = (edge: AssociationRecord) => Readonly<Record<'from' | 'to', string | undefined>>;
-
-/** Writes the entities of a file, so that its associations can refer to them. */
+/** What the sender must know of a format: which entities its names stand for, and how it writes them. */
 export abstract class EntityWriter {
-  created = 0;
-  /** Entities that were there, and got the properties that the file has for them. */
-  changed = 0;
-  refused = 0;
-  /** Entities in batches that were imported before. */
-  replayed = 0;
-  commitIndex = 0;
-  /** Writes the entities that these records hold or name. */
-  abstract write(records: readonly SentRecord[]): Promise<FindEnds>;
-  /** A text that only this entity of the file has. */
-  abstract keyOf(entity: EntityRecord): string;
-  abstract keysOfEnds(edge: AssociationRecord): Readonly<Record<'from' | 'to', string>>;
+  /** A string that only this entity of the file has. */
+  keyOf({ name }: EntityRecord): string {
+    return name;
+  }
+
+  keysOfEnds({ from, to }: AssociationRecord): Readonly<Record<'from' | 'to', string>> {
+    return { from, to };
+  }
+
+  /** The entities to write before the associations among these records. */
+  entitiesIn(records: readonly SentRecord[]): readonly EntityRecord[] {
+    return records.filter((record) => record.kind === 'node');
+  }
+
   /** Whether this import wrote it before an interruption, and must not write it again. */
-  abstract isWritten(entity: EntityRecord): boolean;
-  /** The ids of the existing entities that these records hold or name, by their keys. */
-  abstract find(
-    records: readonly SentRecord[],
-    client: Client,
-    options: { readonly isLatest: boolean },
-  ): Promise<ReadonlyMap<string, string>>;
+  isWritten(_entity: EntityRecord): boolean {
+    return false;
+  }
+
+  /** Yields the entities that have to wait for all other records. */
+  async *lastEntities(_graph: SentGraph): AsyncGenerator<readonly EntityRecord[]> {}
+
+  /** The ids of the existing entities that these records hold or name, by their keys. `latest`: a client that reads what others have just created. */
+  abstract find(records: readonly SentRecord[], latest?: Client): Promise<ReadonlyMap<string, string>>;
   /** Creates the entity, or changes the one with this id. Null: there is nothing to change. */
   abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
-  /** Sends entities together with associations, all or none. */
-  abstract commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer>;
-  /** Writes the entities that have to wait for all other records. */
-  async finish(_graph: CheckedGraph): Promise<void> {}
+  /** Sends a batch, and notes the ids of its new entities. Throws BatchRefused. */
+  abstract commit(batch: LineBatch, client: Client): Promise<BatchAnswer>;
 }
 
 /** Runs `work` over the batches, one at a time for each client. After a failure, the other clients send the rest before it is thrown. */

@@ -12,8 +12,10 @@ import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-grap
 import { checkForeignKeys, checkRequired } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
 import { asCopy, askForSchema } from './abandoned-data.ts';
-import { EntityNames } from './entity-names.ts';
-import { findKeyless } from './keyless-entities.ts';
+import { EntityNames } from './find/entity-names.ts';
+import { findKeyless } from './find/keyless-entities.ts';
+import { CopiedEntities, NamedEntities } from './entity-writers.ts';
+import { checkExportFits } from './export-fit.ts';
 import { GraphSender } from './send-graph.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
@@ -80,11 +82,17 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
       if (graph.foreignKeys.length > 0) await checkForeignKeys(graph, checking);
       await checkRequired(graph, kinds.from, checking);
     }
+    const jobType = await jobTypeIn(graph, client);
+    const skipsErrors = options.skipErrors === true;
+    const fit = { file: options.file, client, cluster: target.cluster, skipsErrors };
+    const checkFit = async () => (graph.ofExport === null ? undefined : checkExportFits(graph, graph.ofExport, fit));
     const sender = new GraphSender(
       graph,
       { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
-      known,
-      await jobTypeIn(graph, client),
+      (sending, { begun, files }) =>
+        kinds === null
+          ? new CopiedEntities(sending, { notes: of.notes, begun, files, checkFit, skipsErrors, jobType })
+          : new NamedEntities(kinds, sending, known),
     );
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
@@ -117,7 +125,7 @@ function summaryOf(
 ) {
   const { entities, filesLeftOut, leftOut } = sender;
   const entityCount = graph.entities - entities.refused;
-  const associations = graph.associations - sender.refused;
+  const associations = graph.associations - sender.associations.refused;
   const any = {
     /** Lines that an earlier import had done before it was interrupted. */
     linesDoneBefore: sender.recordsDoneBefore,
@@ -130,13 +138,13 @@ function summaryOf(
   };
   // What was imported before is not written again, even if it was changed or removed since.
   if (isExport) {
-    const linesReplayed = entities.replayed + sender.replayed;
+    const linesReplayed = entities.replayed + sender.associations.replayed;
     return {
       format: 'jsonl' as const,
       summary: { entities: entityCount, associations, linesReplayed, filesLeftOut, ...any },
     };
   }
-  const written = sender.associations - sender.replayed;
+  const written = sender.associations.sent - sender.associations.replayed;
   const summary = {
     format: graph.format,
     people: entityCount,
@@ -145,7 +153,7 @@ function summaryOf(
     linesToOneself: graph.linesToOneself,
     peopleCreated: entities.created,
     peopleChanged: entities.changed,
-    friendshipsReplayed: sender.replayed,
+    friendshipsReplayed: sender.associations.replayed,
     ...any,
     friendshipsPerSecondAcknowledged: written / times.acknowledgedSeconds,
     friendshipsPerSecondMaterialized: written / times.materializedSeconds,

@@ -15,6 +15,10 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly endNames?: Readonly<Record<string, string>> | undefined;
   /** A required association whose cell is empty, or for which the file has no column. */
   readonly emptyField?: string | undefined;
+  /** In a seed: how many associations of the file begin or end at it. */
+  readonly associationCount?: number;
+  /** In a seed: the entities that are written before it, or together with it. */
+  readonly waitsFor?: readonly string[];
   /** Files that the cluster must have before the entity (`EntityLine`). */
   readonly pictures?: Readonly<Record<string, string>>;
 }
@@ -22,8 +26,10 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
 export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
   readonly type: string;
   readonly properties: Properties;
-  /** Present if it comes from a column in a table of entities. Its ends are not created. */
-  readonly foreignKey?: ForeignKey;
+  /** Present for a single association in the row of an entity. It replaces the former end, and its ends are not created. */
+  readonly foreignKey?: Pick<ForeignKey, 'field' | 'isRequired'> & Partial<Pick<ForeignKey, 'to'>>;
+  /** In a seed, it is written as soon as both ends exist. True: it is an entry of a list, which may also follow in the next commit. */
+  readonly isEntry?: boolean;
 }
 
 /** What an import sends. Every format is read as a list of these. */
@@ -60,8 +66,10 @@ export interface ExportContent {
   readonly associationTypes: ReadonlyMap<string, number>;
 }
 
-export interface CheckedGraph {
-  readonly found: DryRun;
+/** What the sender gets of a file. */
+export interface SentGraph {
+  readonly found: Pick<DryRun, 'associations'>;
+  readonly isSeed?: true;
   /** What the export holds. Null if another program wrote the file. */
   readonly ofExport: ExportContent | null;
   /** The fields of the associations that columns of entities hold. */
@@ -78,6 +86,10 @@ export interface CheckedGraph {
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
   /** Reads the pictures and files that have their own lines in an export. */
   readonly separateFiles?: () => AsyncIterable<FileLine>;
+}
+
+export interface CheckedGraph extends SentGraph {
+  readonly found: DryRun;
   /** Removes what the first reading has noted in temporary files. */
   readonly close: () => void;
 }

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { DiskMap } from './disk-map.ts';
-import type { LineOperation } from '#server/import-export/seed/send-lines.ts';
+import type { SentRecord } from './import-records.ts';
 
 const latestMax = 100_000;
 /** In the notes of an import: it has begun the file of left-out lines. */
@@ -33,7 +33,7 @@ export class LeftOutLines {
     return this.#count;
   }
 
-  add({ line, text = '' }: Pick<LineOperation, 'line' | 'text'>, cause: string): void {
+  add({ line, text = '' }: Pick<SentRecord, 'line' | 'text'>, cause: string): void {
     const isBegun = this.#goOn();
     if (this.#latest.has(line)) return;
     if (this.#latest.size >= latestMax) this.#latest.clear();

@@ -1,27 +1,17 @@
 import { CommitSize } from '#schema/commit-size.ts';
-import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { AssociationRecord, CheckedGraph, SentRecord } from './import-records.ts';
+import type { SentGraph, SentRecord } from './import-records.ts';
 import { RescuedFiles, type LeftOutFile } from '#server/modules/files/rescued-files.ts';
 import { sendFileLines } from './send-files.ts';
 import { LeftOutLines } from './left-out-lines.ts';
 import { untilDatabaseFollows } from './wait-for-cluster.ts';
-import { CopiedEntities, NamedEntities } from './entity-writers.ts';
-import type { EntityNames } from './entity-names.ts';
-import { checkExportFits } from './export-fit.ts';
-import { associationOperation, missingEnd } from './foreign-keys.ts';
-import { hidingPathsOf, type HidingPaths } from './groups/hiding-paths.ts';
+import { hidingPathsOf } from './groups/hiding-paths.ts';
 import { inGroups } from './groups/order-groups.ts';
-import { GroupSender, recordsOf, sizeOf } from './groups/send-groups.ts';
+import { GroupSender } from './groups/send-groups.ts';
 import type { StagedGraph } from './groups/staged-graph.ts';
-import {
-  sendLines,
-  type BatchAnswer,
-  type LineOperation,
-  type Sending,
-} from '#server/import-export/seed/send-lines.ts';
-import { batchesOf, eachInFlight, inBatches, keyOfContent } from './import-batches.ts';
-import type { EntityWriter, FindEnds, GraphImport, ImportTarget } from './import-batches.ts';
+import type { BatchAnswer, LineOperation, Sending } from './send-lines.ts';
+import { eachInFlight, groupOf, inBatches, recordsOf } from './import-batches.ts';
+import type { EntityWriter, GraphImport, ImportTarget } from './import-batches.ts';
 
 /** Saved in the notes: what is imported into which cluster, and how many records of the file are done. */
 interface Progress {
@@ -32,7 +22,12 @@ interface Progress {
   readonly commitIndex: number;
 }
 
-type Records = ReturnType<CheckedGraph['records']>;
+type WriterOf = (
+  sending: Sending<ImportTarget>,
+  of: { readonly begun: Progress; readonly files: RescuedFiles },
+) => EntityWriter;
+
+type Records = ReturnType<SentGraph['records']>;
 
 /** The number of records in a step. The progress is noted after each step. */
 const recordsPerStep = 10_000;
@@ -45,53 +40,43 @@ const charactersPerStep = 2 ** 22;
  * again have the same idempotency keys, and take no effect. Records that belong into one commit are sent before all others, in groups.
  */
 export class GraphSender {
-  readonly #graph: CheckedGraph;
+  readonly #graph: SentGraph;
   readonly #of: GraphImport;
   readonly #begun: Progress;
   readonly #files: RescuedFiles;
   readonly #sending: Sending<ImportTarget>;
+  readonly #writer: EntityWriter;
   /** Resolves when the progress of the last step is noted. */
   #noted = Promise.resolve();
-  #commitIndex: number;
   #sent = 0;
-  readonly entities: EntityWriter;
+  commitIndex: number;
   readonly leftOut: LeftOutLines;
   readonly filesLeftOut: LeftOutFile[] = [];
-  associations = 0;
-  /** Associations that the cluster refused, or of which it refused an end. */
-  refused = 0;
-  /** Associations in batches that were imported before. */
-  replayed = 0;
+  /** `changed`: they were there, and got the properties of the file. `replayed`: they are in batches that were imported before. */
+  readonly entities = { created: 0, changed: 0, refused: 0, replayed: 0 };
+  /** `refused`: also those of which the cluster refused an end. */
+  readonly associations = { sent: 0, refused: 0, replayed: 0 };
 
-  constructor(graph: CheckedGraph, of: GraphImport, names: EntityNames, jobType: string | null) {
-    const { source, options, target, notes, kinds } = of;
+  constructor(graph: SentGraph, of: GraphImport, writerOf: WriterOf) {
+    const { source, options, target, notes } = of;
+    const isExport = graph.ofExport !== null;
     this.#graph = graph;
     this.#of = of;
     this.#begun = beginOrGoOn(of);
-    this.#commitIndex = this.#begun.commitIndex;
+    this.commitIndex = Math.max(this.#begun.commitIndex, isExport ? 0 : target.startIndex);
     this.leftOut = new LeftOutLines(source.leftOut, { header: graph.header, notes });
-    const onRefused = (line: LineOperation, cause: string): void => this.leftOut.add(line, cause);
-    // Triggers would see half of a graph, such as a review whose loan comes later in the file.
-    const isSkipping = kinds === null && target.functions !== undefined;
     this.#sending = {
-      size: kinds === null ? undefined : new CommitSize(),
+      size: isExport ? undefined : new CommitSize(),
       columnTitle: graph.columnTitle,
       file: options.file,
-      target: isSkipping ? { ...target, functions: 'skipped' } : target,
-      onRefused: options.skipErrors === true ? onRefused : null,
+      // Triggers would see half of a graph, such as a review whose loan comes later in the file.
+      target: isExport && target.functions !== undefined ? { ...target, functions: 'skipped' } : target,
     };
-    const { ofExport } = graph;
-    const { clients, cluster } = target;
-    const fit = { file: options.file, client: clients[0], cluster, skipsErrors: options.skipErrors === true };
-    const checkFit = async (): Promise<void> => (ofExport === null ? undefined : checkExportFits(graph, ofExport, fit));
-    this.#files = new RescuedFiles(clients[0], (file) => {
+    this.#files = new RescuedFiles(target.clients[0], (file) => {
       this.filesLeftOut.push(file);
       options.onNotice?.(`Left out: the file of ${file.address}: ${file.refusal ?? 'the export does not have it'}`);
     });
-    this.entities =
-      kinds === null
-        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, files: this.#files, checkFit, jobType })
-        : new NamedEntities(kinds, this.#sending, names);
+    this.#writer = writerOf(this.#sending, { begun: this.#begun, files: this.#files });
   }
 
   /** Records that an earlier import had done before it was interrupted. */
@@ -99,47 +84,44 @@ export class GraphSender {
     return this.#begun.records;
   }
 
-  get commitIndex(): number {
-    return Math.max(this.#commitIndex, this.entities.commitIndex);
-  }
-
   async send(): Promise<void> {
+    const [graph, writer, sending] = [this.#graph, this.#writer, this.#sending];
+    const fileLines = graph.separateFiles?.();
+    if (fileLines) await sendFileLines(sending.target.clients[0], this.#files, fileLines);
+    const hiding = await hidingPathsOf(graph, this.#of);
+    const sender = new GroupSender({
+      writer,
+      size: sending.size,
+      hiding,
+      notes: this.#of.notes,
+      allowIncomplete: graph.isSeed !== true,
+      skipsErrors: this.#of.options.skipErrors === true,
+      onLeftOut: (record, cause) => this.#leaveOut(record, cause),
+      onSent: (lines, answer) => this.#count(lines, answer),
+    });
+    const ordered = hiding && (await inGroups(graph, { hiding, keys: writer, sending }));
     try {
-      await this.#sendAll();
+      const grouped = ordered ? await this.#sendGroups(sender, ordered.staged, hiding.isOldestFirst) : 0;
+      await this.#sendSteps(sender, ordered?.rest ?? graph.records(), grouped);
     } finally {
+      ordered?.staged.close();
       // After a failure, too, the batches in flight are awaited and the progress is noted.
       await this.#noted;
     }
-    await this.entities.finish(this.#graph);
+    for await (const entities of writer.lastEntities(graph)) await this.#sendSingly(sender, entities);
   }
 
-  async #sendAll(): Promise<void> {
-    const fileLines = this.#graph.separateFiles?.();
-    if (fileLines) await sendFileLines(this.#of.target.clients[0], this.#files, fileLines);
-    const hiding = await hidingPathsOf(this.#graph, this.#of);
-    if (hiding === null) return this.#sendSteps(this.#graph.records(), 0);
-    const { staged, rest } = await inGroups(this.#graph, { hiding, keys: this.entities, sending: this.#sending });
-    try {
-      await this.#sendSteps(rest, await this.#sendGroups(staged, hiding));
-    } finally {
-      staged.close();
-    }
+  /** Entities get their ids, and so their order, in the order of the commits. A seed and an export keep it. */
+  #clientsFor(isInOrder: boolean) {
+    const { clients } = this.#sending.target;
+    return isInOrder || this.#of.kinds === null ? [clients[0]] : clients;
   }
 
   /** Returns the number of their records. */
-  async #sendGroups(staged: StagedGraph, hiding: HidingPaths): Promise<number> {
+  async #sendGroups(sender: GroupSender, staged: StagedGraph, isOldestFirst: boolean): Promise<number> {
     const { target } = this.#sending;
-    const sender = new GroupSender({
-      writer: this.entities,
-      size: this.#sending.size,
-      hiding,
-      notes: this.#of.notes,
-      onLeftOut: (record, cause) => this.#leaveOut(record, cause),
-      onSent: (count, answer) => this.#countAssociations(count, answer),
-    });
-    const isInOrder = this.#graph.ofExport !== null || hiding.isOldestFirst || staged.hasInnerEdges();
-    const clients = isInOrder ? [target.clients[0]] : target.clients;
-    const batches = inBatches(staged.groups(), target, sizeOf);
+    const clients = this.#clientsFor(isOldestFirst || staged.hasInnerEdges());
+    const batches = inBatches(staged.groups(), target);
     for (let seen = 0; ;) {
       const step = clients.map(() => batches.next()).flatMap(({ done, value }) => (done ? [] : [value]));
       const count = step.flat().flatMap(recordsOf).length;
@@ -154,22 +136,27 @@ export class GraphSender {
   }
 
   /** `before`: the number of records that come before these. */
-  async #sendSteps(all: Records, before: number): Promise<void> {
-    const { target } = this.#of;
+  async #sendSteps(sender: GroupSender, all: Records, before: number): Promise<void> {
     for await (const { records, seen } of this.#steps(all, before)) {
-      await untilDatabaseFollows(target.clients[0], this.commitIndex);
-      const endsOf = await this.entities.write(records);
-      const lines = records.flatMap((record) => (record.kind === 'edge' ? this.#lineOf(record, endsOf(record)) : []));
-      this.#sent += records.length - lines.length;
+      await untilDatabaseFollows(this.#of.target.clients[0], this.commitIndex);
+      await this.#sendSingly(sender, this.#writer.entitiesIn(records));
       await this.#noted;
-      const send = (batch: readonly LineOperation[], client: Client): Promise<void> =>
-        this.#sendAssociations(batch, client);
-      this.#noted = eachInFlight(target.clients, batchesOf(lines, this.#sending.target), send).then(() =>
-        this.#note(seen),
-      );
+      const associations = records.filter(({ kind }) => kind === 'edge');
+      this.#noted = this.#sendSingly(sender, associations).then(() => {
+        this.#sent += records.length;
+        this.#note(seen);
+      });
       // A failure is thrown by the next step, or at the end.
       this.#noted.catch(() => {});
     }
+  }
+
+  /** Sends entities, or else associations, each as a group of its own. */
+  #sendSingly(sender: GroupSender, records: readonly SentRecord[]): Promise<void> {
+    const { target } = this.#sending;
+    const clients = records[0]?.kind === 'node' ? this.#clientsFor(false) : target.clients;
+    const batches = [...inBatches(records.map(groupOf), target)];
+    return eachInFlight(clients, batches, (groups, client) => sender.send(groups, client));
   }
 
   /** `seen`: how many records of the file there are up to the end of the step. */
@@ -204,44 +191,26 @@ export class GraphSender {
   #note(records: number): void {
     const progress: Progress = { ...this.#begun, records, commitIndex: this.commitIndex };
     this.#of.notes.set('progress', JSON.stringify(progress));
-    this.#showProgress();
-  }
-
-  #lineOf(edge: AssociationRecord, { from, to }: ReturnType<FindEnds>): readonly LineOperation[] {
-    if (from !== undefined && to !== undefined) return [{ ...edge, operation: associationOperation(edge, from, to) }];
-    this.#leaveOut(edge, missingEnd(from === undefined ? { to: edge.to } : edge));
-    return [];
+    const { stage, total } = this.#graph.progress;
+    this.#of.options.onProgress({ stage, done: Math.min(this.#begun.records + this.#sent, total), total });
   }
 
   #leaveOut(record: SentRecord, cause: string): void {
-    const { file, onRefused } = this.#sending;
+    const { file, skipErrors } = this.#of.options;
     // An earlier import left an entity out, and this one may not leave out anything.
-    if (onRefused === null)
+    if (skipErrors !== true)
       throw new UsageError(`${file}, line ${record.line}: ${cause}; --skip-errors goes on without such lines`);
     this.leftOut.add(record, cause);
-    if (record.kind === 'edge') this.refused += 1;
-    else this.entities.refused += 1;
+    (record.kind === 'edge' ? this.associations : this.entities).refused += 1;
   }
 
-  async #sendAssociations(lines: readonly LineOperation[], client: Client): Promise<void> {
-    // Foreign keys replace what others may have changed since an earlier import, like the other values of their rows.
-    const again = this.#graph.foreignKeys.length === 0 ? '' : `:${this.#of.target.startIndex}`;
-    const answer = await sendLines(client, { lines, keyOf: (sent) => `${keyOfContent(sent)}${again}` }, this.#sending);
-    this.#countAssociations(lines.length, answer);
-    this.#sent += lines.length;
-    this.#showProgress();
-  }
-
-  #countAssociations(count: number, { index, refused, isOld }: BatchAnswer): void {
-    this.#commitIndex = Math.max(this.#commitIndex, index);
-    this.associations += count;
-    this.refused += refused;
-    if (isOld) this.replayed += count - refused;
-  }
-
-  #showProgress(): void {
-    const { stage, total } = this.#graph.progress;
-    this.#of.options.onProgress({ stage, done: Math.min(this.#begun.records + this.#sent, total), total });
+  #count(lines: readonly LineOperation[], { index, isOld }: BatchAnswer): void {
+    this.commitIndex = Math.max(this.commitIndex, index);
+    for (const { record, operation } of lines) {
+      if (record.kind === 'edge') this.associations.sent += 1;
+      else this.entities['createEntity' in operation ? 'created' : 'changed'] += 1;
+      if (isOld) (record.kind === 'edge' ? this.associations : this.entities).replayed += 1;
+    }
   }
 }
 

@@ -24,5 +24,15 @@ export async function askForMarks(client: Client) {
     return found;
   };
   if ((await read([])) === null) return undefined;
-  return { property: importMarkProperty, hash: shortHash, ofKey: markOfKey, read, tidied };
+  return {
+    /** The hidden property that takes the mark of a new entity. */
+    property: importMarkProperty,
+    hash: shortHash,
+    /** The mark of a row with this unique value. */
+    ofKey: markOfKey,
+    /** The marks of a page of entities. Null if the node does not tell. */
+    read,
+    /** For each unique value of a row, what a trigger has made of it. Null if none has changed it. */
+    tidied,
+  };
 }

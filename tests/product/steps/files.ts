@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { Draws } from '../draw/draws.ts';
 import { abstractOf, fieldOf, typeOf, type App, type Value } from '../model/app.ts';
 import type { Change, Link } from '../model/changes.ts';
-import type { Graph } from '../model/graph.ts';
 import { write } from '../model/writes.ts';
 import { idOf } from '../model/reads.ts';
 import type { Run } from '../run.ts';
@@ -21,8 +20,7 @@ export const fileSteps = {
       const row = drawRow(run, draws, () => true);
       if (row === null) throw new NotApplicable();
       const { change, input } = row;
-      const changes = withMoves(run.app, change).map((each) => withRemovals(run.graph, each));
-      const { after, faults } = write(run.graph, 'operator', changes);
+      const { after, faults } = write(run.graph, 'operator', withMoves(run.app, change));
       const failure = await runWith(run, 'seed.json', JSON.stringify({ [change.type]: [input] }), 'seed');
       ok((failure === null) === (faults.length === 0), `seed said ${failure}, and the model ${faults.join()}`);
       if (failure === null) await run.commit(after);
@@ -82,20 +80,6 @@ function withMoves(app: App, change: Change): Change[] {
     ({ field }) => !moves.some((move) => move.links[0]?.field === fieldOf(app, field).inverse),
   );
   return [{ ...change, links }, ...moves];
-}
-
-/** A seed removes the entries of a single association one by one, and only if it gets another end. There are several if it was a list. */
-function withRemovals(graph: Graph, change: Change): Change {
-  const entity = graph.entities.get(change.tag);
-  if (entity === undefined) return change;
-  const links = change.links.flatMap((link): Link[] => {
-    const { how, field, to } = link;
-    if (how !== 'set') return [link];
-    if (graph.ends(entity, field)[0]?.tag === to) return [];
-    const others = graph.storedEnds(entity, field).filter(({ tag }) => tag !== to);
-    return [...others.map(({ tag }): Link => ({ how: 'remove', field, to: tag })), link];
-  });
-  return { ...change, links };
 }
 
 /** An entity as a file has it: it is found by its key, and names others by theirs. */

@@ -6,7 +6,7 @@ import type { NeededPath, NeededPaths } from '#server/modules/undelete/needed-pa
 import { askForAssociationNames } from '../export-fit.ts';
 import { ExportReader, storedTypeOf } from '../export-reader.ts';
 import type { GraphImport } from '../import-batches.ts';
-import type { CheckedGraph } from '../import-records.ts';
+import type { SentGraph } from '../import-records.ts';
 
 /** The paths, and the stored names of the types that files may call otherwise. The notes of an import keep it as JSON. */
 interface PathsOfSchema extends NeededPaths {
@@ -23,23 +23,24 @@ export const adviceOnExposure = 'Nothing was imported: import with --allow-expos
  * The paths by which the import groups its records. Null if the file needs no groups. An interrupted import goes on as it began, since its progress
  * counts the records in their order.
  */
-export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promise<HidingPaths | null> {
+export async function hidingPathsOf(graph: SentGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options, kinds } = of;
   // A row is left out together with a required association that is left out.
   const mayLoseRequired = options.skipErrors === true && kinds !== null && kinds.from.required.length > 0;
   if (notes.get('progress') === null) {
     const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
-    const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(of))) : noPaths;
+    const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(graph, of))) : noPaths;
     const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
     // After an interruption, a row without a key is recognised only if it was written with its foreign keys.
-    if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless)
+    if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless || graph.isSeed)
       notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
   }
   const noted = notes.get('paths');
   if (noted === null) return null;
   const hiding = new HidingPaths(JSON.parse(noted) as PathsOfSchema);
   const types = [...(graph.ofExport?.associationTypes.keys() ?? [kinds?.association ?? ''])];
-  return hiding.isOldestFirst ||
+  return graph.isSeed ||
+    hiding.isOldestFirst ||
     mayLoseRequired ||
     graph.foreignKeys.length > 0 ||
     types.some((type) => hiding.hides(type))
@@ -48,8 +49,8 @@ export async function hidingPathsOf(graph: CheckedGraph, of: GraphImport): Promi
 }
 
 /** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
-async function assumedPaths({ options, kinds }: GraphImport): Promise<PathsOfSchema> {
-  if ((await new ExportReader(options.urls).guardedTypes()).length === 0) return noPaths;
+async function assumedPaths({ isSeed }: SentGraph, { options, kinds }: GraphImport): Promise<PathsOfSchema> {
+  if (isSeed || (await new ExportReader(options.urls).guardedTypes()).length === 0) return noPaths;
   if (kinds === null)
     throw new UsageError(
       `Only operators can import an export so that the rules hold all the time. ${adviceOnExposure}`,

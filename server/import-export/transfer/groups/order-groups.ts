@@ -3,13 +3,12 @@
  * Each association on such a path comes with the later of its ends. So an export does not wait for denied people: they cannot read before they exist.
  */
 import { UsageError } from '#server/config/usage-error.ts';
-import { operationsPerBatch, type Sending } from '#server/import-export/seed/send-lines.ts';
+import { operationsPerBatch, type Sending } from '../send-lines.ts';
 import { inDependencyOrder } from '#server/modules/undelete/dependency-order.ts';
 import type { NeededPath } from '#server/modules/undelete/needed-paths.ts';
-import type { EntityKeys } from '../import-batches.ts';
-import type { CheckedGraph, ImportRecord } from '../import-records.ts';
+import { sizeOf, type EntityKeys } from '../import-batches.ts';
+import type { SentGraph, ImportRecord } from '../import-records.ts';
 import { adviceOnExposure, type HidingPaths } from './hiding-paths.ts';
-import { sizeOf } from './send-groups.ts';
 import { StagedGraph } from './staged-graph.ts';
 
 /** A request body may have 4 MiB. */
@@ -28,7 +27,7 @@ interface Ordering {
 }
 
 /** Throws UsageError if a group does not fit into a commit. */
-export async function inGroups(graph: CheckedGraph, ordering: Ordering): Promise<OrderedGraph> {
+export async function inGroups(graph: SentGraph, ordering: Ordering): Promise<OrderedGraph> {
   try {
     if (graph.foreignKeys.length > 0) return await order(graph, ordering, { keepsRowsWhole: true });
   } catch (error) {
@@ -38,10 +37,10 @@ export async function inGroups(graph: CheckedGraph, ordering: Ordering): Promise
   return order(graph, ordering, { keepsRowsWhole: false });
 }
 
-class GroupTooLarge extends UsageError {}
+export class GroupTooLarge extends UsageError {}
 
 async function order(
-  graph: CheckedGraph,
+  graph: SentGraph,
   { hiding, keys, sending }: Ordering,
   { keepsRowsWhole }: { readonly keepsRowsWhole: boolean },
 ): Promise<OrderedGraph> {
@@ -49,6 +48,7 @@ async function order(
   const isStaged = (record: ImportRecord): boolean =>
     record?.kind === 'edge'
       ? hiding.hides(record.type) ||
+        record.isEntry !== undefined ||
         (record.foreignKey !== undefined && (keepsRowsWhole || record.foreignKey.isRequired))
       : record?.kind === 'node';
   let hasOthers = false;
@@ -61,7 +61,11 @@ async function order(
       for (const record of some) {
         if (!isStaged(record)) hasOthers ||= record !== null;
         else if (record?.kind === 'node') staged.addEntity(record);
-        else if (record?.kind === 'edge') staged.addAssociation(record, hiding.storedName(record.type));
+        else if (record?.kind === 'edge')
+          staged.addAssociation(
+            hiding.hides(record.type) ? { ...record, isEntry: false } : record,
+            hiding.storedName(record.type),
+          );
       }
     const operationsMax = operationsPerBatch(keepsRowsWhole ? sending.target : {});
     const needs = new StagedNeeds(staged, hiding, { areAllNew: graph.ofExport !== null });
@@ -96,8 +100,8 @@ class StagedNeeds {
   *inOrder(): Generator<readonly string[]> {
     const staged = this.#staged;
     const isWaiting = (key: string): boolean => staged.typeOfWaiting(key) !== undefined;
-    const waitsFor = (key: string) => [...this.of(key), ...staged.foreignKeysOf(key)].filter(isWaiting).values();
-    for (const type of this.#typesInOrder())
+    const waitsFor = (key: string) => [...this.of(key), ...staged.awaitedBy(key)].filter(isWaiting).values();
+    for (const type of this.#areAllNew ? this.#typesInOrder() : [null])
       for (const key of staged.keysOf(type, this.#hiding))
         if (isWaiting(key)) yield* inDependencyOrder([key], waitsFor);
   }
@@ -112,7 +116,7 @@ class StagedNeeds {
     return paths.flatMap((path) => this.#along(key, path));
   }
 
-  /** Needed types come first as a whole. Otherwise their entities would lose their order. */
+  /** In an export, needed types come first as a whole. Otherwise their entities would lose their order. */
   #typesInOrder(): readonly string[] {
     const staged = this.#staged;
     const types = staged.entityTypes();

@@ -1,32 +1,36 @@
 import { CommitSize } from '#schema/commit-size.ts';
-import { GraphError, type Client } from '#server/client/client.ts';
-import { BatchRefused, BatchTooHeavy, type BatchAnswer } from '#server/import-export/seed/send-lines.ts';
+import type { Client } from '#server/client/client.ts';
 import type { DiskMap } from '../disk-map.ts';
 import { associationOperation, missingEnd, missingField } from '../foreign-keys.ts';
-import { operationsIn, type EntityWriter, type RecordOperation } from '../import-batches.ts';
+import { recordsOf, type EntityWriter, type Group } from '../import-batches.ts';
 import type { SentRecord } from '../import-records.ts';
+import { BatchRefused, type BatchAnswer, type LineOperation } from '../send-lines.ts';
 import type { HidingPaths } from './hiding-paths.ts';
-import type { Group } from './staged-graph.ts';
 
 interface GroupSending {
   readonly writer: EntityWriter;
   /** See `Sending`. */
   readonly size: CommitSize | undefined;
-  readonly hiding: HidingPaths;
+  /** Null if each group is a single record. */
+  readonly hiding: HidingPaths | null;
   /** They remember the entities that were left out. */
   readonly notes: DiskMap;
+  /** See `LineBatch`. */
+  readonly allowIncomplete: boolean;
+  readonly skipsErrors: boolean;
   /** Throws unless the import skips errors. */
   readonly onLeftOut: (record: SentRecord, cause: string) => void;
-  readonly onSent: (associations: number, answer: BatchAnswer) => void;
+  readonly onSent: (lines: readonly LineOperation[], answer: BatchAnswer) => void;
 }
 
-export function recordsOf({ entities, associations }: Group): readonly SentRecord[] {
-  return [...entities, ...associations];
-}
+/** A trigger has refused a new entity of a seed, maybe because some of its associations were still to come. */
+export class WrittenTooEarly extends Error {
+  readonly types: readonly string[];
 
-export function sizeOf(group: Group) {
-  const records = recordsOf(group);
-  return { operations: operationsIn(records), content: records.map(({ properties }) => properties) };
+  constructor(cause: BatchRefused, types: readonly string[]) {
+    super(cause.message, { cause });
+    this.types = types;
+  }
 }
 
 /** Sends groups in batches, and never splits one. If something is left out, so is all that it would hide. */
@@ -42,56 +46,62 @@ export class GroupSender {
     return (this.#of.size ?? new CommitSize()).inParts(groups, (part) => this.#sendPart(part, client));
   }
 
-  /** Resolves to false if the groups are too heavy for one commit. */
+  /** Resolves to false if the groups must be sent in smaller parts. */
   async #sendPart(groups: readonly Group[], client: Client): Promise<boolean> {
-    const { writer } = this.#of;
+    const { writer, allowIncomplete, skipsErrors, onSent } = this.#of;
     const open = groups.filter(({ entities }) => !entities.some((entity) => writer.isWritten(entity)));
     const records = open.flatMap(recordsOf);
-    let ids = await writer.find(records, client, { isLatest: false });
+    let ids = await writer.find(records);
     for (;;) {
+      const lines = this.#linesOf(open, new Map(ids));
       try {
-        await this.#commit(open, new Map(ids), client);
+        if (lines.length > 0) onSent(lines, await writer.commit({ lines, allowIncomplete }, client));
         return true;
       } catch (error) {
-        if (!(error instanceof GraphError)) throw error;
-        if (error instanceof BatchTooHeavy && open.length > 1) return false;
+        if (!(error instanceof BatchRefused)) throw error;
+        const isOfTrigger = error.code === 'REFUSED' || (error.code === 'FUNCTION_FAILED' && !error.isHeavy);
+        const early = isOfTrigger ? typesLackingAssociations(lines) : [];
+        // Only a group that is sent alone shows whose trigger fails.
+        if ((error.isHeavy || early.length > 0) && open.length > 1) return false;
+        if (early.length > 0) throw new WrittenTooEarly(error, early);
         // Another import may have created some of the entities.
-        const latest = error.code === 'CONFLICT' ? await writer.find(records, client, { isLatest: true }) : ids;
+        const latest = error.code === 'CONFLICT' ? await writer.find(records, client) : ids;
         if (latest.size > ids.size) ids = latest;
-        else if (error instanceof BatchRefused) return this.#sendWithout(error, open, client).then(() => true);
+        else if (skipsErrors && error.isOfLines) return this.#sendWithout(error, open, client).then(() => true);
         else throw error;
       }
     }
   }
 
-  async #commit(groups: readonly Group[], ids: Map<string, string>, client: Client): Promise<void> {
-    const { writer, onSent } = this.#of;
-    const lines: RecordOperation[] = [];
+  /** New entities are added to `ids` with the position of their operation: `#3`. */
+  #linesOf(groups: readonly Group[], ids: Map<string, string>): readonly LineOperation[] {
+    const { writer } = this.#of;
+    const lines: LineOperation[] = [];
     for (const group of groups) {
       this.#leaveOutIncomplete(group, ids);
       for (const record of this.#kept(group.entities)) {
         const key = writer.keyOf(record);
         const operation = writer.operationOf(record, ids.get(key));
         if (!ids.has(key)) ids.set(key, `#${lines.length}`);
-        if (operation !== null) lines.push({ line: record.line, record, operation });
+        if (operation !== null) lines.push({ record, operation });
       }
       for (const record of this.#kept(group.associations)) {
         const { from, to } = writer.keysOfEnds(record);
         const operation = associationOperation(record, ids.get(from) ?? '', ids.get(to) ?? '');
-        lines.push({ line: record.line, record, operation });
+        lines.push({ record, operation });
       }
     }
-    if (lines.length === 0) return;
-    onSent(lines.filter(({ record }) => record.kind === 'edge').length, await writer.commit(lines, client));
+    return lines;
   }
 
   #leaveOutIncomplete(group: Group, ids: ReadonlyMap<string, string>): void {
     const { writer, notes } = this.#of;
     const own = new Set(this.#kept(group.entities).map((entity) => writer.keyOf(entity)));
     for (const edge of this.#kept(group.associations)) {
-      const missing = Object.values(writer.keysOfEnds(edge)).filter((key) => !ids.has(key) && !own.has(key));
-      if (missing.length > 0) this.#leaveOut([edge], missingEnd(edge));
-      for (const key of missing) notes.set(`lost:${key}`, '');
+      const { from, to } = writer.keysOfEnds(edge);
+      const missing = [from, to].filter((key) => !ids.has(key) && !own.has(key));
+      if (missing.length > 0) this.#leaveOut([edge], missingEnd(missing.includes(to) ? edge : { to: edge.to }));
+      for (const key of missing) this.#noteLost(key);
     }
     for (const row of this.#kept(group.entities).filter((entity) => !ids.has(writer.keyOf(entity)))) {
       const ofRow = group.associations.filter(({ line }) => line === row.line);
@@ -108,19 +118,20 @@ export class GroupSender {
 
   /** Narrows a refusal down to one group, and sends the others. */
   async #sendWithout(refusal: BatchRefused, groups: readonly Group[], client: Client): Promise<void> {
-    const { line, message } = refusal;
-    const isRefused = (record: SentRecord): boolean => line !== undefined && 'record' in line && line.record === record;
+    const { record: refused, problem } = refusal;
+    const isRefused = (record: SentRecord): boolean => record === refused;
     const at = groups.length === 1 ? 0 : groups.findIndex((group) => recordsOf(group).some(isRefused));
     const group = groups[at];
     if (group !== undefined) {
       const isAllLost =
-        line === undefined || group.associations.some((edge) => isRefused(edge) && this.#of.hiding.hides(edge.type));
+        refused === undefined ||
+        group.associations.some((edge) => isRefused(edge) && this.#of.hiding?.hides(edge.type));
       // The foreign keys of a row belong to its other values.
       const isOfRow = (record: SentRecord): boolean =>
         record.kind === 'edge' && record.line === group.entities.find(isRefused)?.line;
       this.#leaveOut(
         recordsOf(group).filter((record) => isAllLost || isRefused(record) || isOfRow(record)),
-        message,
+        problem,
       );
     }
     const middle = group === undefined ? groups.length >> 1 : at;
@@ -129,15 +140,29 @@ export class GroupSender {
   }
 
   #leaveOut(records: readonly SentRecord[], cause: string): void {
-    const { writer, notes, onLeftOut } = this.#of;
+    const { writer, onLeftOut } = this.#of;
     for (const record of this.#kept(records)) {
       onLeftOut(record, cause);
       this.#leftOut.add(record);
-      if (record.kind === 'node') notes.set(`lost:${writer.keyOf(record)}`, '');
+      if (record.kind === 'node') this.#noteLost(writer.keyOf(record));
     }
+  }
+
+  #noteLost(key: string): void {
+    if (this.#of.hiding !== null) this.#of.notes.set(`lost:${key}`, '');
   }
 
   #kept<Kept extends SentRecord>(records: readonly Kept[]): readonly Kept[] {
     return records.filter((record) => !this.#leftOut.has(record));
   }
+}
+
+/** The types of the entities that these lines create without all of their associations. */
+function typesLackingAssociations(lines: readonly LineOperation[]): readonly string[] {
+  const ends = lines.flatMap(({ record }) => (record.kind === 'edge' ? [record.from, record.to] : []));
+  const byName = Map.groupBy(ends, (name) => name);
+  return lines.flatMap(({ record, operation }) => {
+    if (record.kind === 'edge' || !('createEntity' in operation)) return [];
+    return (record.associationCount ?? 0) > (byName.get(record.name)?.length ?? 0) ? record.type : [];
+  });
 }

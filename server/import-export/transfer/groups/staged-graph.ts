@@ -1,15 +1,9 @@
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
-import type { ForeignKey } from '../declared-types.ts';
-import type { EntityKeys } from '../import-batches.ts';
+import type { EntityKeys, Group } from '../import-batches.ts';
 import type { AssociationRecord, EntityRecord } from '../import-records.ts';
 
-/** Records that are written in one commit. */
-export interface Group {
-  readonly entities: readonly EntityRecord[];
-  readonly associations: readonly AssociationRecord[];
-  /** The keys of the entities without which rules would show too much of it. */
-  readonly needs: readonly string[];
-}
+/** So many entries of lists are written together with an entity, for its trigger. The others follow it, each as a group of its own. */
+export const entriesPerGroup = 10;
 
 /** `field`: that of a foreign key. `place`: the number of the group. */
 const tables = `
@@ -25,7 +19,6 @@ const tables = `
 export class StagedGraph {
   readonly #database = new DatabaseSync('');
   readonly #statements = new Map<string, StatementSync>();
-  readonly #foreignKeys = new Map<string, ForeignKey>();
   readonly #keys: EntityKeys;
   #places = 0;
 
@@ -45,23 +38,21 @@ export class StagedGraph {
     this.#prepared(sql).run(key, record.type, JSON.stringify(merged));
   }
 
-  addAssociation(association: AssociationRecord, storedType: string): void {
-    const { foreignKey, ...record } = association;
-    const { from, to } = this.#keys.keysOfEnds(association);
-    if (foreignKey) this.#foreignKeys.set(foreignKey.field, foreignKey);
+  addAssociation(record: AssociationRecord, storedType: string): void {
+    const { from, to } = this.#keys.keysOfEnds(record);
     const sql = 'insert into edges values (?, ?, ?, ?, ?, null)';
-    this.#prepared(sql).run(from, storedType, to, foreignKey?.field ?? null, JSON.stringify(record));
+    this.#prepared(sql).run(from, storedType, to, record.foreignKey?.field ?? null, JSON.stringify(record));
   }
 
   entityTypes(): readonly string[] {
     return this.#texts('select type as text from entities group by type order by min(rowid)');
   }
 
-  /** In the order of the file. */
-  *keysOf(type: string, { isOldestFirst } = { isOldestFirst: false }): Generator<string> {
+  /** In the order of the file. `type` null: all types. */
+  *keysOf(type: string | null, { isOldestFirst } = { isOldestFirst: false }): Generator<string> {
     const order = isOldestFirst ? "record ->> 'createdAt' nulls last, rowid" : 'rowid';
-    for (const { key } of this.#prepared(`select key from entities where type = ? order by ${order}`).iterate(type))
-      yield String(key);
+    const sql = `select key from entities where ${type === null ? '? is null' : 'type = ?'} order by ${order}`;
+    for (const { key } of this.#prepared(sql).iterate(type)) yield String(key);
   }
 
   /** The type of an entity that waits for its place. Undefined if the file lacks the entity, or it is placed. */
@@ -78,8 +69,11 @@ export class StagedGraph {
     return this.#texts('select source as text from edges where target = ? and type = ?', target, type);
   }
 
-  foreignKeysOf(source: string): readonly string[] {
-    return this.#texts('select target as text from edges where source = ? and field is not null', source);
+  /** The ends of its foreign keys, and what else its record waits for. */
+  awaitedBy(key: string): readonly string[] {
+    const sql = `select target as text from edges where source = ? and field is not null
+      union all select value from entities, json_each(record, '$.waitsFor') where entities.key = ?`;
+    return this.#texts(sql, key, key);
   }
 
   /** Whether an association joins two entities of the file. */
@@ -95,44 +89,41 @@ export class StagedGraph {
       and exists (select 1 from places where key = source)
       and (exists (select 1 from places where key = target)
         or field is not null and not exists (select 1 from entities where key = target))
-      returning rowid as text`;
-    const edges = keys.flatMap((key) => this.#texts(sql, place, key, key));
-    this.#prepared('insert into groups values (?, ?, ?)').run(
-      ...[keys, edges, needs].map((list) => JSON.stringify(list)),
-    );
+      returning rowid, record ->> 'isEntry' as isEntry`;
+    const rows = keys.flatMap((key) => this.#prepared(sql).all(place, key, key));
+    const entries = rows.flatMap(({ rowid, isEntry }) => (isEntry ? Number(rowid) : []));
+    const later = new Set(entries.sort((one, other) => one - other).slice(entriesPerGroup));
+    const edges = rows.map(({ rowid }) => Number(rowid)).filter((edge) => !later.has(edge));
+    for (const group of [[keys, edges, needs], ...[...later].map((edge) => [[], [edge], []])])
+      this.#prepared('insert into groups values (?, ?, ?)').run(...group.map((list) => JSON.stringify(list)));
     return this.#group(keys, edges, needs);
   }
 
   *groups(): Generator<Group> {
-    const listIn = (json: unknown) => JSON.parse(String(json)) as readonly string[];
+    const listIn = <Item>(json: unknown) => JSON.parse(String(json)) as readonly Item[];
     for (const { keys, edges, needs } of this.#prepared('select * from groups order by rowid').iterate())
       yield this.#group(listIn(keys), listIn(edges), listIn(needs));
   }
 
   /** The associations with an end that the file only names. */
   *unplaced(): Generator<AssociationRecord> {
-    for (const row of this.#prepared('select field, record from edges where place is null order by rowid').iterate())
-      yield this.#associationIn(row);
+    for (const { record } of this.#prepared('select record from edges where place is null order by rowid').iterate())
+      yield JSON.parse(String(record)) as AssociationRecord;
   }
 
   close(): void {
     this.#database.close();
   }
 
-  #group(keys: readonly string[], edges: readonly string[], needs: readonly string[]): Group {
-    const edge = this.#prepared('select field, record from edges where rowid = ?');
-    const associations = edges.map((id) => this.#associationIn(edge.get(id) ?? {})).sort(byLine);
+  #group(keys: readonly string[], edges: readonly number[], needs: readonly string[]): Group {
+    const records = edges.flatMap((id) => this.#texts('select record as text from edges where rowid = ?', id));
+    const associations = records.map((json) => JSON.parse(json) as AssociationRecord).sort(byLine);
     return { entities: keys.flatMap((key) => this.#entities(key)).sort(byLine), associations, needs };
   }
 
   #entities(key: string): readonly EntityRecord[] {
     const records = this.#texts('select record as text from entities where key = ?', key);
     return records.map((json) => JSON.parse(json) as EntityRecord);
-  }
-
-  #associationIn({ field, record }: Readonly<Record<string, unknown>>): AssociationRecord {
-    const foreignKey = typeof field === 'string' && this.#foreignKeys.get(field);
-    return { ...(JSON.parse(String(record)) as AssociationRecord), ...(foreignKey && { foreignKey }) };
   }
 
   #texts(sql: string, ...values: readonly (string | number)[]): readonly string[] {

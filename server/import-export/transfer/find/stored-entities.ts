@@ -1,9 +1,9 @@
 /** Reads all entities of a type, and compares them with those of a file. `seed` and `import` find entities without a key so. */
 import { GraphError, type Client } from '#server/client/client.ts';
 import { isObject } from '#server/import-export/formats/json-values.ts';
-import { fittingPage, readLists, type Found } from './look-up.ts';
+import { fittingPage, readLists } from './look-up.ts';
 import type { RowMarks } from './row-marks.ts';
-import type { SeedProperty, SeedType } from './seed-types.ts';
+import type { SeedProperty, SeedType } from '#server/import-export/seed/seed-types.ts';
 
 export interface EntityValues {
   readonly properties: ReadonlyMap<string, unknown>;
@@ -17,6 +17,9 @@ export interface StoredEntity extends EntityValues {
   /** The mark of the row from which it was made. Null if it has none, or none was asked for. */
   readonly mark: string | null;
 }
+
+/** An entity in an answer, with the fields that were selected. */
+type Found = Readonly<Record<string, unknown>> & { readonly id: string };
 
 interface Page {
   readonly nodes: readonly (Found | null)[];
@@ -38,7 +41,10 @@ export async function* storedEntities(
     const marked = await marks?.read(nodes.map(({ id }) => id));
     yield nodes.map((node, nth) => ({
       mark: marked?.[nth] ?? null,
-      ...presentOf(node, type),
+      id: node.id,
+      ends: new Map(
+        singlesOf(type).map(({ field }) => [field, isObject(node[field]) ? String(node[field]['id']) : null]),
+      ),
       createdAtMs: Date.parse(String(node['createdAt'])),
       properties: new Map(Object.entries(isObject(node['properties']) ? node['properties'] : {})),
     }));
@@ -56,7 +62,7 @@ async function pageWithEnds(client: Client, type: SeedType, after: string | null
   };
   const singles = singlesOf(type);
   try {
-    return await read(endsOf(singles.map(({ field }) => field)));
+    return await read(singles.map(({ field }) => `${field} { ... on Node { id } }`).join(' '));
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
   }
@@ -71,19 +77,6 @@ async function pageWithEnds(client: Client, type: SeedType, after: string | null
 
 export function singlesOf({ associations }: SeedType) {
   return [...associations.values()].filter(({ isList }) => !isList);
-}
-
-/** The selection of these single associations. */
-export function endsOf(fields: readonly string[]): string {
-  return [...new Set(fields)].map((field) => `${field} { ... on Node { id } }`).join(' ');
-}
-
-export function presentOf(node: Found, { associations }: SeedType): Pick<StoredEntity, 'id' | 'ends'> {
-  const ends = [...associations.keys()].map((field) => {
-    const end = node[field];
-    return [field, isObject(end) ? String(end['id']) : null] as const;
-  });
-  return { id: node.id, ends: new Map(ends) };
 }
 
 /** A string for each unique property and combination of which the entity has all values. No other entity has it. */

@@ -2,58 +2,56 @@ import { GraphError, type Client } from '#server/client/client.ts';
 import type { RowMarks } from './row-marks.ts';
 
 /** The value of a key or another unique property. */
-export interface UniqueValue<Value = string> {
+export interface UniqueValue {
+  readonly type: string;
   /** The query that reads one entity of the type. */
   readonly singular: string;
   readonly property: string;
-  readonly value: Value;
-  /** What to select of the entity besides its id. */
-  readonly fields?: string;
+  readonly value: string;
 }
 
 export const lookUpsPerRequest = 500;
 const listsPerRequest = 50;
 
-/** An entity in an answer, with the fields that were selected. */
-export type Found = Readonly<Record<string, unknown>> & { readonly id: string };
-
-/** For each value, the entity that has it, or null. `isLatest`: the read sees what others have just created. */
+/** For each value, the id of the entity that has it, or null. `isLatest`: the read sees what others have just created. */
 export async function lookUp(
   client: Client,
-  values: readonly UniqueValue<unknown>[],
-  { isLatest = false, perRequest = lookUpsPerRequest } = {},
-): Promise<readonly (Found | null)[]> {
-  const found: (Found | null)[] = [];
-  for (const some of chunks(values, perRequest)) {
-    const fields = some.map((of, nth) => `h${nth}: ${of.singular}(${of.property}: $h${nth}) { id ${of.fields ?? ''} }`);
+  values: readonly UniqueValue[],
+  { isLatest = false } = {},
+): Promise<readonly (string | null)[]> {
+  const ids: (string | null)[] = [];
+  for (const some of chunks(values, lookUpsPerRequest)) {
+    const fields = some.map((of, nth) => `h${nth}: ${of.singular}(${of.property}: $h${nth}) { id }`);
     const parameters = some.map((_, nth) => `$h${nth}: String!`).join(', ');
-    const answers = await client.query<Readonly<Record<string, Found | null>>>(
+    const answers = await client.query<Readonly<Record<string, { readonly id: string } | null>>>(
       `query Named(${parameters}) ${isLatest ? '@read(consistency: LINEARIZABLE) ' : ''}{ ${fields.join(' ')} }`,
       Object.fromEntries(some.map(({ value }, nth) => [`h${nth}`, value])),
     );
-    found.push(...some.map((_, nth) => answers[`h${nth}`] ?? null));
+    ids.push(...some.map((_, nth) => answers[`h${nth}`]?.id ?? null));
   }
-  return found;
+  return ids;
 }
 
-/** Like `lookUp`, for values that no entity has: it finds the entities whose triggers have changed these values. */
-export async function lookUpTidied(
+/** Fills the gaps in the `ids` of a look-up with the entities whose triggers have changed these values. */
+export async function orTidied(
   client: Client,
-  values: readonly (UniqueValue<unknown> & { readonly type: string })[],
-  marks: RowMarks,
-): Promise<readonly (Found | null)[]> {
-  const tidied = new Map<UniqueValue<unknown>, UniqueValue>();
-  for (const some of Map.groupBy(values, ({ type, property }) => `${type} ${property}`).values()) {
+  { values, ids }: { readonly values: readonly UniqueValue[]; readonly ids: readonly (string | null)[] },
+  marks: RowMarks | undefined,
+): Promise<readonly (string | null)[]> {
+  if (marks === undefined) return ids;
+  const lacking = values.flatMap((each, position) => (ids[position] === null ? { ...each, position } : []));
+  const all = [...ids];
+  for (const some of Map.groupBy(lacking, ({ type, property }) => `${type} ${property}`).values()) {
     const { type = '', property = '' } = some[0] ?? {};
     const keys = await marks.tidied(
       { type, property },
-      some.map(({ value }) => String(value)),
+      some.map(({ value }) => value),
     );
-    for (const [nth, each] of some.entries()) if (keys[nth]) tidied.set(each, { ...each, value: keys[nth] });
+    const tidied = some.flatMap((each, nth) => (keys[nth] ? { ...each, value: keys[nth] } : []));
+    const found = await lookUp(client, tidied, { isLatest: true });
+    for (const [nth, { position }] of tidied.entries()) all[position] = found[nth] ?? null;
   }
-  const wanted = values.flatMap((each) => tidied.get(each) ?? []);
-  const found = (await lookUp(client, wanted, { isLatest: true, perRequest: listsPerRequest })).values();
-  return values.map((each) => (tidied.has(each) ? (found.next().value ?? null) : null));
+  return all;
 }
 
 interface List {

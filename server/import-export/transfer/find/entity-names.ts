@@ -1,9 +1,9 @@
 import type { Client } from '#server/client/client.ts';
-import { lookUp, lookUpTidied } from '#server/import-export/seed/look-up.ts';
-import { markOfValues, type RowMarks } from '#server/import-export/seed/row-marks.ts';
-import type { EntityRecord } from './import-records.ts';
-import type { NamedKind } from './declared-types.ts';
-import { DiskMap } from './disk-map.ts';
+import { lookUp, orTidied } from './look-up.ts';
+import { markOfValues, type RowMarks } from './row-marks.ts';
+import type { EntityRecord } from '../import-records.ts';
+import type { NamedKind } from '../declared-types.ts';
+import { DiskMap } from '../disk-map.ts';
 
 /** What a file calls an entity. */
 export interface Name {
@@ -27,11 +27,11 @@ export class EntityNames {
     options = { isLatest: false },
   ): Promise<readonly (string | null)[]> {
     const keyed = names.filter(({ kind }) => !kind.isKeyless);
-    const byKey = await lookUpKeys(client, keyed, options);
-    const lacking = keyed.filter((_, nth) => byKey[nth] === null).map((each) => uniqueValueOf(each, newKeyOf(each)));
-    const tidied = (this.marks ? await lookUpTidied(client, lacking, this.marks) : []).values();
-    const found = byKey.map((entity) => entity ?? tidied.next().value).values();
-    return names.map((each) => (each.kind.isKeyless ? this.noted(each) : (found.next().value?.id ?? null)));
+    const values = keyed.map((each) => uniqueValueOf(each, newKeyOf(each)));
+    const found = (
+      await orTidied(client, { values, ids: await lookUpKeys(client, keyed, options) }, this.marks)
+    ).values();
+    return names.map((each) => (each.kind.isKeyless ? this.noted(each) : (found.next().value ?? null)));
   }
 
   /** The mark of the entity that a row creates. Null if this import uses no marks. */

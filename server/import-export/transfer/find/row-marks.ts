@@ -1,19 +1,7 @@
 /** Recognises entities that a trigger has changed, by a mark of their row. See `server/modules/import-marks`. */
+import type { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
 
-export interface RowMarks {
-  /** The hidden property that takes the mark of a new entity. */
-  readonly property: string;
-  hash(text: string): string;
-  /** The mark of a row with this unique value. */
-  ofKey(value: string): string;
-  /** The marks of a page of entities. Null if the node does not tell. */
-  read(ids: readonly string[]): Promise<readonly (string | null)[] | null>;
-  /** For each unique value of a row, what a trigger has made of it. Null if none has changed it. */
-  tidied(
-    of: Readonly<Record<'type' | 'property', string>>,
-    values: readonly string[],
-  ): Promise<readonly (string | null)[]>;
-}
+export type RowMarks = NonNullable<Awaited<ReturnType<typeof askForMarks>>>;
 
 /** The mark of a row without a key. `fields`: its single associations, whose ends may have no ids yet. */
 export function markOfValues(

@@ -2,34 +2,25 @@
 import type { Client } from '#server/client/client.ts';
 import { stringOrJson } from '#server/import-export/formats/json-values.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
-import { SeedError } from './seed-forms.ts';
-import type { SeedEntity, SeedLink } from './seed-entities.ts';
-import type { SeedType } from './seed-types.ts';
-import { chunks, lookUp, lookUpTidied, readLists } from './look-up.ts';
+import { SeedError } from '#server/import-export/seed/seed-forms.ts';
+import type { SeedEntity } from '#server/import-export/seed/seed-entities.ts';
+import type { SeedType } from '#server/import-export/seed/seed-types.ts';
+import { chunks, lookUp, orTidied, readLists } from './look-up.ts';
 import { endsOfRow, markOfValues, type RowMarks } from './row-marks.ts';
-import {
-  endsOf,
-  identitiesOf,
-  looks,
-  presentOf,
-  singlesOf,
-  storedEntities,
-  type StoredEntity,
-} from './stored-entities.ts';
+import { identitiesOf, looks, singlesOf, storedEntities, type StoredEntity } from './stored-entities.ts';
 
 /** The entity of the graph that one of the file stands for. */
-export interface PresentEntity extends Pick<StoredEntity, 'id' | 'ends'> {
+export interface PresentEntity {
+  readonly id: string;
   /** It was found by a unique value or combination, so its other values may differ from those of the file. */
   readonly isIdentified?: true;
 }
 
-const lookUpsPerRequest = 200;
+const existingPerRequest = 200;
 /** How many entities without a key may have the values of the seed. They are in memory. */
 const candidatesMax = 200_000;
 /** So much of a list tells equal entities apart. */
 const listLengthMax = 100;
-/** As many entries as a mutation replaces. */
-const replacedMax = 200;
 
 /**
  * An entity with a unique value or combination is found by it. Any other one is there if an entity has the same values
@@ -38,15 +29,12 @@ const replacedMax = 200;
  */
 export async function findPresent(client: Client, entities: readonly SeedEntity[], marks: RowMarks | undefined) {
   const present = new Map<SeedEntity, PresentEntity>();
-  for (const entity of entities) if (entity.existing) present.set(entity, { id: entity.existing.id, ends: new Map() });
+  for (const entity of entities) if (entity.existing) present.set(entity, { id: entity.existing.id });
   const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
-  const found = await lookUp(client, keyed.map(uniqueValueOf), { perRequest: lookUpsPerRequest });
+  const values = keyed.map(uniqueValueOf);
+  const found = await orTidied(client, { values, ids: await lookUp(client, values) }, marks);
   for (const [nth, entity] of keyed.entries())
-    if (found[nth]) present.set(entity, { ...presentOf(found[nth], entity.type), isIdentified: true });
-  const lacking = keyed.filter((entity) => !present.has(entity));
-  const tidied = marks ? await lookUpTidied(client, lacking.map(uniqueValueOf), marks) : [];
-  for (const [nth, entity] of lacking.entries())
-    if (tidied[nth]) present.set(entity, { ...presentOf(tidied[nth], entity.type), isIdentified: true });
+    if (found[nth]) present.set(entity, { id: found[nth], isIdentified: true });
   const others = entities.filter((entity) => uniqueOf(entity) === null && !entity.existing);
   const finder = new KeylessFinder(client, entities, present, marks);
   await finder.readCandidates(others);
@@ -55,33 +43,12 @@ export async function findPresent(client: Client, entities: readonly SeedEntity[
   return { present, markOf };
 }
 
-/** For each single association that gets another end, the ids to which it must no longer lead. There may be several if it was a list before. */
-export async function findReplaced(
-  client: Client,
-  present: ReadonlyMap<SeedEntity, PresentEntity>,
-): Promise<ReadonlyMap<SeedLink, readonly string[]>> {
-  const changed = [...present].flatMap(([{ links }, { id, ends }]) =>
-    links.flatMap((link) => {
-      const { field, type } = link.association;
-      const [before = null, after] = [ends.get(field), present.get(link.to)?.id];
-      return before === null || before === after ? [] : [{ id, type, link, after }];
-    }),
-  );
-  const replaced = new Map<SeedLink, readonly string[]>();
-  for await (const [{ link, after }, ends] of readLists(client, changed, replacedMax))
-    replaced.set(
-      link,
-      ends.filter((end) => end !== after),
-    );
-  return replaced;
-}
-
 /** Leaves out the entities with `$existing` that the graph does not have, and removes the links to them. */
 export async function withoutGone(client: Client, entities: readonly SeedEntity[]): Promise<readonly SeedEntity[]> {
   const gone = new Set<SeedEntity>();
   for (const some of chunks(
     entities.filter(({ existing }) => existing),
-    lookUpsPerRequest,
+    existingPerRequest,
   )) {
     const { nodes } = await client.query<{ readonly nodes: readonly ({ readonly createdAt?: string } | null)[] }>(
       'query Existing($ids: [ID!]!) { nodes(ids: $ids) { ... on Entity { createdAt } } }',
@@ -101,14 +68,8 @@ export function uniqueOf({ type, properties }: SeedEntity): string | null {
 
 function uniqueValueOf(entity: SeedEntity) {
   const property = uniqueOf(entity) ?? '';
-  const fields = endsOf(entity.links.flatMap(({ association }) => (association.isList ? [] : association.field)));
-  return {
-    type: entity.type.type,
-    singular: entity.type.singular,
-    property,
-    value: entity.properties.get(property),
-    fields,
-  };
+  const { type, singular } = entity.type;
+  return { type, singular, property, value: stringOrJson(entity.properties.get(property)) };
 }
 
 /** Each entity is in a later level than those to which its single associations lead, unless they lead in a circle. */
@@ -230,7 +191,7 @@ class KeylessFinder {
       for (const stored of page) {
         const [entity] = identitiesOf(type, stored).flatMap((each) => wanted.get(each) ?? []);
         if (entity === undefined) continue;
-        this.#present.set(entity, { id: stored.id, ends: stored.ends, isIdentified: true });
+        this.#present.set(entity, { id: stored.id, isIdentified: true });
         this.#combined.add(stored.id);
       }
   }

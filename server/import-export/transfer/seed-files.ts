@@ -1,8 +1,8 @@
 /** The files that a seed brings along in `$files`: data URLs by their paths. A path follows from the bytes, so it holds in any cluster. */
 import type { Client } from '#server/client/client.ts';
-import type { SeedFile } from './seed-entities.ts';
+import type { SeedFile } from '#server/import-export/seed/seed-entities.ts';
 import { isObject } from '#server/import-export/formats/json-values.ts';
-import { filesMember, SeedError } from './seed-forms.ts';
+import { filesMember, SeedError } from '#server/import-export/seed/seed-forms.ts';
 
 const lookMsMax = 10_000;
 

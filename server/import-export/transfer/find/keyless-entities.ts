@@ -5,15 +5,15 @@
 import { hash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
-import { chunks, lookUpsPerRequest } from '#server/import-export/seed/look-up.ts';
-import { endsOfRow } from '#server/import-export/seed/row-marks.ts';
+import { chunks, lookUpsPerRequest } from './look-up.ts';
+import { endsOfRow } from './row-marks.ts';
 import { askForSeedTypes, type SeedType } from '#server/import-export/seed/seed-types.ts';
-import { identitiesOf, looks, singlesOf, storedEntities } from '#server/import-export/seed/stored-entities.ts';
-import type { EntityValues, StoredEntity } from '#server/import-export/seed/stored-entities.ts';
-import type { ImportKinds, NamedKind } from './declared-types.ts';
-import { DiskMap } from './disk-map.ts';
+import { identitiesOf, looks, singlesOf, storedEntities } from './stored-entities.ts';
+import type { EntityValues, StoredEntity } from './stored-entities.ts';
+import type { ImportKinds, NamedKind } from '../declared-types.ts';
+import { DiskMap } from '../disk-map.ts';
 import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
-import type { CheckedGraph, EntityRecord } from './import-records.ts';
+import type { CheckedGraph, EntityRecord } from '../import-records.ts';
 
 interface Finding {
   readonly client: Client;
