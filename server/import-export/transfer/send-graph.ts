@@ -142,10 +142,8 @@ export class GraphSender {
       await this.#sendSingly(sender, this.#writer.entitiesIn(records));
       await this.#noted;
       const associations = records.filter(({ kind }) => kind === 'edge');
-      this.#noted = this.#sendSingly(sender, associations).then(() => {
-        this.#sent += records.length;
-        this.#note(seen);
-      });
+      this.#sent += records.length - associations.length;
+      this.#noted = this.#sendSingly(sender, associations).then(() => this.#note(seen));
       // A failure is thrown by the next step, or at the end.
       this.#noted.catch(() => {});
     }
@@ -156,7 +154,12 @@ export class GraphSender {
     const { target } = this.#sending;
     const clients = records[0]?.kind === 'node' ? this.#clientsFor(false) : target.clients;
     const batches = [...inBatches(records.map(groupOf), target)];
-    return eachInFlight(clients, batches, (groups, client) => sender.send(groups, client));
+    return eachInFlight(clients, batches, async (groups, client) => {
+      await sender.send(groups, client);
+      // Entities are counted by their step, since some are only the ends of edges.
+      if (records[0]?.kind === 'edge') this.#sent += groups.length;
+      this.#showProgress();
+    });
   }
 
   /** `seen`: how many records of the file there are up to the end of the step. */
@@ -191,6 +194,10 @@ export class GraphSender {
   #note(records: number): void {
     const progress: Progress = { ...this.#begun, records, commitIndex: this.commitIndex };
     this.#of.notes.set('progress', JSON.stringify(progress));
+    this.#showProgress();
+  }
+
+  #showProgress(): void {
     const { stage, total } = this.#graph.progress;
     this.#of.options.onProgress({ stage, done: Math.min(this.#begun.records + this.#sent, total), total });
   }
