@@ -235,6 +235,10 @@ export function syncFolderNow(folder: string): void {
 /** The same, without blocking. */
 export async function syncFolder(folder: string): Promise<void> {
   if (!isSyncable) return;
-  await using handle = await open(folder, 'r');
-  await handle.sync();
+  const handle = await open(folder, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }

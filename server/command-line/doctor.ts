@@ -238,7 +238,8 @@ function diskFindings(folder: string, neededBytes: number, facts: DiskFacts): re
 async function measureDisk(folder: string): Promise<DiskFacts> {
   const { bytes: totalBytes, freeBytes } = sizesOfDisk(await statfs(folder));
   await using scratch = await mkdtempDisposable(join(folder, '.doctor-'));
-  await using file = await open(join(scratch.path, 'appends'), 'w');
+  await using opened = new AsyncDisposableStack();
+  const file = opened.adopt(await open(join(scratch.path, 'appends'), 'w'), (handle) => handle.close());
   const times: number[] = [];
   for (let nth = 0; nth < syncs; nth += 1) {
     const startMs = performance.now();

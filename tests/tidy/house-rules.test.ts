@@ -35,6 +35,11 @@ const bannedCalls: readonly {
     instead: 'run all tests',
   },
   {
+    pattern: /\busing \w+ = await open\(/,
+    where: (path) => !path.endsWith('.test.ts'),
+    instead: "close it yourself, since the file handles of Yarn's Plug'n'Play are not disposable",
+  },
+  {
     pattern: /expect\((true|false)\)/,
     where: () => true,
     instead: 'assert something that can fail',

@@ -72,23 +72,27 @@ export async function serveFile(exchange: Exchange, file: StaticFile): Promise<b
   const plain = await findFile(file.folder, file.path);
   if (plain === null) return false;
   const compressed = await findCompressed(exchange, file, plain).catch(nullIfAbsent);
-  await using handle = await open(compressed?.place ?? plain).catch(nullIfAbsent);
+  const handle = await open(compressed?.place ?? plain).catch(nullIfAbsent);
   if (handle === null) return false;
-  const content = await readContent(handle, file);
-  const headers = {
-    'cache-control': file.isImmutable ? 'public, max-age=31536000, immutable' : 'no-cache',
-    etag: content.etag,
-    vary: 'Accept-Encoding',
-    ...file.headers,
-  };
-  const type = {
-    'content-type': contentTypeOf(file.path) ?? 'application/octet-stream',
-    ...(compressed && { 'content-encoding': compressed.coding }),
-  };
-  if (file.isErrorPage) await replyFile(exchange, content, { ...headers, ...type, 'cache-control': 'no-store' }, 404);
-  else if (hasEntityTag(exchange.request, content.etag)) reply(exchange, { status: 304, headers });
-  else await replyFile(exchange, content, { ...headers, ...type, 'accept-ranges': 'bytes' });
-  return true;
+  try {
+    const content = await readContent(handle, file);
+    const headers = {
+      'cache-control': file.isImmutable ? 'public, max-age=31536000, immutable' : 'no-cache',
+      etag: content.etag,
+      vary: 'Accept-Encoding',
+      ...file.headers,
+    };
+    const type = {
+      'content-type': contentTypeOf(file.path) ?? 'application/octet-stream',
+      ...(compressed && { 'content-encoding': compressed.coding }),
+    };
+    if (file.isErrorPage) await replyFile(exchange, content, { ...headers, ...type, 'cache-control': 'no-store' }, 404);
+    else if (hasEntityTag(exchange.request, content.etag)) reply(exchange, { status: 304, headers });
+    else await replyFile(exchange, content, { ...headers, ...type, 'accept-ranges': 'bytes' });
+    return true;
+  } finally {
+    await handle.close();
+  }
 }
 
 async function findCompressed({ request: { headers } }: Exchange, { edit, folder, path }: StaticFile, plain: string) {
