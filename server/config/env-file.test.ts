@@ -44,5 +44,5 @@ test.each([
 });
 
 test('UTF-16 without a byte order mark is refused', () => {
-  expect(() => read(Buffer.from('KEY=tide', 'utf16le'))).toThrow('line 1, column 2: this is no text in UTF-8');
+  expect(() => read(Buffer.from('KEY=tide', 'utf16le'))).toThrow('line 1, column 2: a NUL byte');
 });

@@ -5,8 +5,8 @@ export class UndecodableBytes extends Error {
   override readonly name = 'UndecodableBytes';
   readonly before: string;
 
-  constructor(before: string) {
-    super('this is no text in UTF-8: save it as UTF-8, in a spreadsheet as "CSV UTF-8", or unpack it');
+  constructor(before: string, sign = '') {
+    super(`${sign}this is no text in UTF-8: save it as UTF-8, in a spreadsheet as "CSV UTF-8", or unpack it`);
     this.before = before;
   }
 }
@@ -40,6 +40,6 @@ export class TextDecoding {
 
 /** Throws UndecodableBytes for a NUL. Archives and UTF-16 without a mark have some, and may still pass for UTF-8. */
 export function withoutNul(text: string): string {
-  if (text.includes('\0')) throw new UndecodableBytes(text.slice(0, text.indexOf('\0')));
+  if (text.includes('\0')) throw new UndecodableBytes(text.slice(0, text.indexOf('\0')), 'a NUL byte, so ');
   return text;
 }

@@ -82,12 +82,14 @@ test('other encodings are refused with line and column of the first byte that sh
   );
   expect(await refusalOf(Buffer.from('caf\xe9', 'latin1'))).toMatch(/line 1, column 4: this is no text/);
   expect(await refusalOf(Buffer.from('\ufffd é\r\nx\r\xff', 'latin1'))).toMatch(/line 1, column 1: this is no text/);
-  expect(await refusalOf(Buffer.from('fffe000061000000', 'hex'))).toBe(`edges.txt, line 1, column 1: ${noText}`);
+  expect(await refusalOf(Buffer.from('fffe000061000000', 'hex'))).toBe(
+    `edges.txt, line 1, column 1: a NUL byte, so ${noText}`,
+  );
 });
 
 test('a file that PowerShell appended to in UTF-16 is refused where that begins', async () => {
   const bytes = Buffer.concat([Buffer.from('1 2\n2 3\n'), Buffer.from('3 4\n', 'utf16le')]);
-  expect(await refusalOf(bytes)).toBe(`edges.txt, line 3, column 2: ${noText}`);
+  expect(await refusalOf(bytes)).toBe(`edges.txt, line 3, column 2: a NUL byte, so ${noText}`);
 });
 
 test('half characters of UTF-16 are refused', async () => {
