@@ -160,8 +160,8 @@ test('undelete takes the long text of a property that is no longer declared', as
   const id = await create(graph, {});
   await change(graph, `{ deletePost(input: { id: "${id}" }) { deletedId } }`);
   const properties = { body: 'x'.repeat(20_000) };
-  const entities = [{ id: decodeGlobalId(id).id, type: 'Post', properties, createdAt: 1, updatedAt: 1 }];
-  const rows = [JSON.stringify({ entities, associations: [] })];
+  const entities = [{ id: decodeGlobalId(id).id, type: 'Post', properties, createdAt: 1, updatedAt: 1, needs: [] }];
+  const rows = [JSON.stringify({ entities, associations: [], needs: [], needed: [] })];
   await change(graph, '($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', { rows });
   expect(await read(graph, id, 'properties')).toEqual({ post: { properties } });
 });

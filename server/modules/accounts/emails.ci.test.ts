@@ -201,7 +201,8 @@ test('an operator gives an imported person an address, with which they get in', 
 test('a person who is brought back loses an address that was taken meanwhile', async () => {
   const { begin, confirmed, data, operator, service } = await serve('handle');
   const ada = await confirmed('ada', 'ada@example.org');
-  const rows = JSON.stringify({ entities: [service.state.graph.entity(decodeGlobalId(ada.id).id)], associations: [] });
+  const entities = [{ ...service.state.graph.entity(decodeGlobalId(ada.id).id), needs: [] }];
+  const rows = JSON.stringify({ entities, associations: [], needs: [], needed: [] });
   await data(`mutation { deleteAccount(password: "${password}") }`, ada);
   const heir = await confirmed('heir', 'ada@example.org');
   await data('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });

@@ -118,7 +118,8 @@ test('the password of an operator removes the address, which may be that of a th
 test('a person who is brought back has their password, but neither their sessions nor their codes', async () => {
   const { ada, begin, codeOf, data, mailed, operator, service } = await serve();
   const [forReset, forEmail] = [await mailed(forgot('ada')), await mailed(setEmail('new@example.org'), ada)];
-  const rows = JSON.stringify({ entities: [service.state.graph.entity(decodeGlobalId(ada.id).id)], associations: [] });
+  const entities = [{ ...service.state.graph.entity(decodeGlobalId(ada.id).id), needs: [] }];
+  const rows = JSON.stringify({ entities, associations: [], needs: [], needed: [] });
   const undelete = () =>
     data('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
   await data(`mutation { deleteUser(input: { id: "${ada.id}" }) { __typename } }`, operator);

@@ -78,7 +78,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   deleteUsers: [`(input: { where: { id: { eq: "${ada}" } } }) { commit { index } }`],
   updateStatuses: [`(input: { where: { id: { eq: "${status}" } }, set: { text: "x" } }) { commit { index } }`],
   deleteStatuses: [`(input: { where: { id: { eq: "${status}" } } }) { commit { index } }`],
-  undeleteEntities: [`(rows: ${JSON.stringify('{"entities":[],"associations":[]}')}) { index }`],
+  undeleteEntities: [`(rows: ${JSON.stringify('{"entities":[],"associations":[],"needs":[],"needed":[]}')}) { index }`],
   takeDownFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
   keepFileAddresses: [`(addresses: ["pictures/${'A'.repeat(43)}"])`],
   discardFile: [`(address: "pictures/${'A'.repeat(43)}") { index }`],
