@@ -1,4 +1,4 @@
-/** Where things are on a server. The scripts of 0.8.0 use the same places, so either kind of deployment can follow the other. */
+/** Where things are on a server. All releases use the same places, so each can follow any other. */
 
 export const home = '/opt/instaface';
 export const appFolder = `${home}/app`;

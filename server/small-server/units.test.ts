@@ -6,7 +6,7 @@ import { programFolder } from '#server/config/program-folder.ts';
 import { unitsOf } from './units.ts';
 
 const formerUnit = (name: string): string =>
-  readFileSync(join(programFolder, 'tests/fixtures/small-server-0.8.0', name), 'utf8');
+  readFileSync(join(programFolder, 'tests/fixtures/small-server-0.9.0', name), 'utf8');
 
 function installed(text: string): string | undefined {
   const folder = testFolder();
@@ -15,19 +15,15 @@ function installed(text: string): string | undefined {
   return unitsOf(folder).get('own.service');
 }
 
-test.each(['instaface.service', 'instaface-backup.service'])(
-  '%s of 0.8.0 gets its settings from the product',
-  (name) => {
-    const text = installed(`${formerUnit(name)}LimitNOFILE=9000\n`.replaceAll('\n', '\r\n'));
-    expect(text).toMatch(
-      /^ExecStart=\S+ node_modules\/instaface\/dist\/small-server.js service[^]*^LimitNOFILE=9000\n$/m,
-    );
-    expect(text).not.toMatch(/EnvironmentFile|\$|\r/);
-    expect(installed(text ?? '')).toBe(text);
-  },
-);
+test.each(['instaface.service', 'instaface-backup.service'])('%s of 0.9.0 changes only its line ends', (name) => {
+  const text = `${formerUnit(name)}LimitNOFILE=9000\n`;
+  expect(installed(text.replaceAll('\n', '\r\n'))).toBe(text);
+});
 
 test('a unit that needs systemd to read the secrets is refused', () => {
-  const own = formerUnit('instaface.service').replace('instaface.js node', '$& --id ${NAME}');
+  const own = formerUnit('instaface.service').replace(
+    '[Service]',
+    '$&\nEnvironmentFile=/opt/instaface/app/secrets/app.env',
+  );
   expect(() => installed(own)).toThrow('own.service lets systemd read secrets/app.env');
 });

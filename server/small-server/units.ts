@@ -3,7 +3,6 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '#server/config/usage-error.ts';
 import { readTextFile } from '#server/import-export/text/read-text-file.ts';
-import { programOfRelease } from './places.ts';
 
 /** The text of each service in `small-server`, by its file name. Throws UsageError if systemd would read the secrets. */
 export function unitsOf(release: string): ReadonlyMap<string, string> {
@@ -11,7 +10,7 @@ export function unitsOf(release: string): ReadonlyMap<string, string> {
   const names = readdirSync(folder).filter((name) => /^[^.].*\.service$/.test(name));
   return new Map(
     names.map((name) => {
-      const text = upgraded(readTextFile(join(folder, name), { isAscii: true }).replaceAll('\r\n', '\n'));
+      const text = readTextFile(join(folder, name), { isAscii: true }).replaceAll('\r\n', '\n');
       if (/^\s*EnvironmentFile\s*=.*secrets\/app\.env/m.test(text))
         throw new UsageError(
           `small-server/${name} lets systemd read secrets/app.env, and systemd logs the lines that it rejects. ` +
@@ -20,17 +19,4 @@ export function unitsOf(release: string): ReadonlyMap<string, string> {
       return [name, text];
     }),
   );
-}
-
-const settingsOfSystemd =
-  /^EnvironmentFile=(\/opt\/instaface\/app\/(small-server\/node|secrets\/app)|\/etc\/instaface)\.env\n/gm;
-
-/** For the files of 0.8.0, in which systemd reads the settings. A unit that needs them for its own variables stays as it is. */
-function upgraded(unit: string): string {
-  const program = 'node_modules/instaface/dist/instaface.js';
-  const text = unit
-    .replaceAll(settingsOfSystemd, '')
-    .replaceAll(program, `${programOfRelease} service`)
-    .replaceAll(' --url http://${INSTAFACE_HOST}:4000', '');
-  return unit.includes(program) && unit.search(settingsOfSystemd) >= 0 && !/^[^#;\n]*\$/m.test(text) ? text : unit;
 }

@@ -260,12 +260,12 @@ END`;
       for (const server of [app.server, other]) expect(await server.run(state)).toBe('changedapp\nlock\n');
     });
 
-    test('the files of 0.8.0 and the package of 0.9.0 work before and after the new ones', async () => {
+    test('the files and the package of 0.9.0 work before and after the new ones', async () => {
       const app = await newSite(async (machine) => {
         packFormerRelease(join(machine.folder, 'instaface-0.9.0.tgz'));
         await machine.run('mv small-server /run/new-files && cp instaface.graphql /run/new.graphql');
-        // In 0.8.0 the files of the server say this, and not the schema.
-        edit(machine, 'instaface.graphql', / @accounts @noSocial/, ' @strict');
+        // The schema of 0.9.0 states this.
+        edit(machine, 'instaface.graphql', / @accounts @noSocial/, ' @strict$&');
         await useFormerFiles(machine);
         await machine.run('npm install ./instaface-0.9.0.tgz');
       });
@@ -305,7 +305,7 @@ END`;
 });
 
 async function useFormerFiles(machine: Machine): Promise<void> {
-  await machine.run(`cp -r ${join(root, 'tests/fixtures/small-server-0.8.0')} small-server`);
+  await machine.run(`cp -r ${join(root, 'tests/fixtures/small-server-0.9.0')} small-server`);
   prepareServerFiles(machine, localCertificate);
 }
 
