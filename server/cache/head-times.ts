@@ -39,8 +39,7 @@ export class HeadTimes {
   }
 
   set(from: EntityId, type: AssociationType, time: number): void {
-    const number = this.#typeNumbers.get(type) ?? this.#typeNumbers.size + 1;
-    this.#typeNumbers.set(type, number);
+    const number = this.#typeNumbers.getOrInsert(type, this.#typeNumbers.size + 1);
     const offset = this.#offsetOf(from, number);
     this.#numbers[offset] = from;
     this.#numbers[offset + 1] = number;

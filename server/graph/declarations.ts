@@ -275,17 +275,13 @@ const dependentsByType = oncePer<Declarations, Map<EntityType, readonly Dependen
 
 /** The kinds of entities that depend on entities of this type, so that a deletion affects them (`onDelete`). */
 export function dependentsOn(declarations: Declarations, type: EntityType): readonly Dependents[] {
-  const byType = dependentsByType(declarations);
-  let known = byType.get(type);
-  if (known === undefined) {
-    known = associationsFrom(declarations, type).flatMap((association) => {
+  return dependentsByType(declarations).getOrInsertComputed(type, () =>
+    associationsFrom(declarations, type).flatMap((association) => {
       const inverse = declaredInverse(declarations, association);
       const rule = inverse?.onDelete;
       return inverse === null || rule === undefined ? [] : [{ association, rule, inverse }];
-    });
-    byType.set(type, known);
-  }
-  return known;
+    }),
+  );
 }
 
 /** The types that an edge can have at its other end: the current inverse, and those of earlier schemas. */

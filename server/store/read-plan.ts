@@ -207,14 +207,12 @@ class KeyBranches {
   ): () => Read | null {
     const { value, column, read } = of;
     const key = [name, ...before].join(' ');
-    let shared = this.#shared.get(key);
-    if (shared === undefined) {
+    const shared = this.#shared.getOrInsertComputed(key, () => {
       const found = new Map<string, Read>();
       // A server may return a number as a string.
       const take = (row: SqlRow): void => void found.set(String(row[column]), read(row));
-      shared = { template: this.#templates[name], before, wanted: new Set(), take, found };
-      this.#shared.set(key, shared);
-    }
+      return { template: this.#templates[name], before, wanted: new Set(), take, found };
+    });
     shared.wanted.add(value);
     const { found } = shared;
     // Everything in this map was read by the same function.

@@ -215,9 +215,8 @@ interface EdgeEnds {
 }
 
 function count(counts: Map<string, Map<string, number>>, type: string, act: string): void {
-  const acts = counts.get(type);
-  if (acts === undefined) counts.set(type, new Map([[act, 1]]));
-  else acts.set(act, (acts.get(act) ?? 0) + 1);
+  const acts = counts.getOrInsertComputed(type, () => new Map());
+  acts.set(act, (acts.get(act) ?? 0) + 1);
 }
 
 /** The global ids of changed entities, and of the entities from which changed edges start. */

@@ -21,9 +21,9 @@ export function expandThroughLists(
     const named = item?.kind === Kind.NON_NULL_TYPE ? item.type : item;
     if (directiveOf(field, 'through') === undefined || named?.kind !== Kind.NAMED_TYPE) return field;
     const type = named.name.value;
-    if (!byItemType.has(type))
-      byItemType.set(type, locatedAt(named.loc, parse(listText(type, known), { noLocation: true })).definitions);
-    const [holder] = byItemType.get(type) ?? [];
+    const definitionsOfList = () =>
+      locatedAt(named.loc, parse(listText(type, known), { noLocation: true })).definitions;
+    const [holder] = byItemType.getOrInsertComputed(type, definitionsOfList);
     const list = holder?.kind === Kind.OBJECT_TYPE_DEFINITION ? holder.fields?.[0] : undefined;
     return list === undefined
       ? field

@@ -1,4 +1,5 @@
 import { createHash, randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { Server as NetServer, type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -90,13 +91,8 @@ export class PublicPort {
   static async open(options: PublicPortOptions, handlers: PortHandlers): Promise<PublicPort> {
     const port = new PublicPort(handlers, options.timeouts ?? {});
     const { server } = port;
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen({ ...options.listen, reusePort: options.isShared === true }, () => {
-        server.off('error', reject);
-        resolve();
-      });
-    });
+    server.listen({ ...options.listen, reusePort: options.isShared === true });
+    await once(server, 'listening');
     server.on('error', (error) => options.log.error({ err: error }, 'the public port failed'));
     return port;
   }

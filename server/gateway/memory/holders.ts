@@ -81,10 +81,9 @@ export class Holders {
     const { holder, address: name } = reservation;
     (holder.evictable ??= new Set()).add(reservation);
     if (holder.address !== null) return;
-    const address = (holder.address = this.#addresses.get(name) ?? { name, bytes: 0, holders: 0 });
+    const address = (holder.address = this.#addresses.getOrInsert(name, { name, bytes: 0, holders: 0 }));
     address.bytes += holder.bytes;
     address.holders += 1;
-    this.#addresses.set(name, address);
     this.#withAddress.add(holder);
   }
 

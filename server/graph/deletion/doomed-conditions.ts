@@ -18,14 +18,12 @@ export function cascadesFrom(declarations: Declarations, type: EntityType): read
 
 /** Met by the entities of these types that are marked, or depend on one that is. */
 export function areDoomed(declarations: Declarations, types: string): Conditions {
-  const known = conditionsIn(declarations);
-  let where = known.get(types);
-  if (where !== undefined) return where;
-  where = doomedWithin(declarations, types, 1);
-  for (let cascades = 2; cascades <= cascadesMax && nestedConditions(where).length < partsMax; cascades++)
-    where = doomedWithin(declarations, types, cascades);
-  known.set(types, where);
-  return where;
+  return conditionsIn(declarations).getOrInsertComputed(types, () => {
+    let where = doomedWithin(declarations, types, 1);
+    for (let cascades = 2; cascades <= cascadesMax && nestedConditions(where).length < partsMax; cascades++)
+      where = doomedWithin(declarations, types, cascades);
+    return where;
+  });
 }
 
 const conditionsIn = oncePer<Declarations, Map<string, Conditions>>(() => new Map());

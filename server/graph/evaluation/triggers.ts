@@ -495,17 +495,14 @@ const triggeringOfVersion = oncePer<object, WeakMap<Declarations, ReadonlySet<st
 
 /** The association types whose changes a trigger wants. */
 function triggeringAssociations(functions: AppFunctions, declarations: Declarations): ReadonlySet<string> {
-  const known = triggeringOfVersion(functions.version ?? functions);
-  let types = known.get(declarations);
-  if (types !== undefined) return types;
-  const all = [...declarations.associations].filter(([type, { fromType }]) =>
-    typesIn(fromType)
-      .flatMap((each) => functions.triggerOf(each) ?? [])
-      .some((wanted) => wantsAssociation(wanted, type)),
-  );
-  types = new Set(all.map(([type]) => type));
-  known.set(declarations, types);
-  return types;
+  return triggeringOfVersion(functions.version ?? functions).getOrInsertComputed(declarations, () => {
+    const all = [...declarations.associations].filter(([type, { fromType }]) =>
+      typesIn(fromType)
+        .flatMap((each) => functions.triggerOf(each) ?? [])
+        .some((wanted) => wantsAssociation(wanted, type)),
+    );
+    return new Set(all.map(([type]) => type));
+  });
 }
 
 function largeDeletionsOf({ deletions }: GraphDraft): number {
