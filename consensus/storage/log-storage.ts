@@ -44,31 +44,23 @@ export interface LogDamage {
  */
 export class LogDamaged extends Error {
   readonly code = 'LOG_DAMAGED';
-  readonly file: string;
-  readonly offset: number;
-  readonly durableTo: number;
 
   constructor(damage: LogDamage) {
     const { file, offset, durableTo, reason } = damage;
     super(`the log is damaged in ${file} at bytes ${offset} to ${durableTo}, which were durable: ${reason}`);
     this.name = 'LogDamaged';
-    this.file = file;
-    this.offset = offset;
-    this.durableTo = durableTo;
   }
 }
 
 /** The segment was written by a newer version of this program. */
 export class LogFormatUnknown extends Error {
   readonly code = 'LOG_FORMAT_UNKNOWN';
-  readonly file: string;
 
   constructor(options: { readonly file: string; readonly found: number; readonly known: number }) {
     super(
       `${options.file} has log format ${options.found}; this version reads up to ${options.known}: start the newer version`,
     );
     this.name = 'LogFormatUnknown';
-    this.file = options.file;
   }
 }
 

@@ -41,11 +41,6 @@ export class InboundLinks {
     };
   }
 
-  /** The connection from this peer, or null if there is none. */
-  from(id: NodeId): Connection | null {
-    return this.#peers.get(id) ?? null;
-  }
-
   onSocket(raw: Socket): void {
     if (this.#stopped) {
       raw.destroy();

@@ -16,14 +16,12 @@ export interface LinkTls {
 /** This node cannot listen on the address. `code` is the system's, such as EADDRINUSE. */
 class ListenFailed extends Error {
   readonly code: string;
-  readonly address: Address;
 
   constructor(address: Address, cause: NodeJS.ErrnoException) {
     const why = cause.code === 'EADDRINUSE' ? 'another process listens there' : cause.message;
     super(`links cannot listen on ${address.host}:${address.port}: ${why}`, { cause });
     this.name = 'ListenFailed';
     this.code = cause.code ?? 'LISTEN_FAILED';
-    this.address = address;
   }
 }
 

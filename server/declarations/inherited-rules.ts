@@ -47,7 +47,6 @@ interface ExpanderOptions extends RuleContext {
   readonly types: ReadonlyMap<string, Stated>;
   /** The statements of `@right`, by type and name. */
   readonly named: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
-  readonly isStrict: boolean;
   readonly errors: SchemaErrors;
 }
 

@@ -32,8 +32,7 @@ export type LeadingToClient = (type: AssociationType) => readonly EntityId[] | n
 
 /** All members have parameters in place of entities. */
 export interface CompiledRule {
-  /** See `shortenedRule`. */
-  readonly rule: Rule;
+  /** The conditions of `shortenedRule`. */
   readonly where: Conditions;
   /** See `namedIds`. */
   readonly named: readonly EntityId[] | null;
@@ -100,7 +99,7 @@ export class RuleVariants {
       return ids?.length ? [parameterOf(declarations, type)] : ids;
     });
     const where = precompiled(withJoinedSteps(conditions.ofRule(rule)));
-    return { rule, where, named: namedIds(where), excluded: excludedIds(where) };
+    return { where, named: namedIds(where), excluded: excludedIds(where) };
   }
 }
 

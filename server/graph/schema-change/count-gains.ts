@@ -29,8 +29,6 @@ export interface Gains {
 }
 
 export interface Answer {
-  /** How many entities or associations were decided. */
-  decided: number;
   /** How many entities were read, of all at which the rule stands. */
   read: number;
   readonly stored: number;
@@ -87,7 +85,7 @@ export class GainCounter {
     // The first read may have waited for the database to catch up.
     const allEndMs = (this.#endMs ??= nowMs() + msMax);
     const stored = counts.reduce((sum, count) => sum + count, 0);
-    const answer: Answer = { decided: 0, read: 0, stored, isSample: false, gains: null, unstated: null, examples: [] };
+    const answer: Answer = { read: 0, stored, isSample: false, gains: null, unstated: null, examples: [] };
     const cuts = (): number => this.#finders.now.cuts + this.#finders.before.cuts;
     const cutsBefore = cuts();
     if (types.length === 0) await this.#decide(question, [ofAction], answer);
@@ -133,7 +131,6 @@ export class GainCounter {
     // What a caller meets is only known of the people who were read.
     const callers = [now, before, stated.granted, stated.denied].some(asksAboutCaller) ? await this.#callers() : null;
     answer.isSample ||= callers?.isSample === true;
-    answer.decided += specimens.length;
     const gaining = specimens.flatMap((specimen, nth) => {
       const found = both(having[nth] ?? noClients, complement(had[nth] ?? noClients));
       const gained = callers === null ? found : both(found, callers.all);
