@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
+import * as is from '#consensus/collections/checks.ts';
 import { appendPatterns } from '#server/config/ignore-files.ts';
 import { functionFiles, functionTypesFile, queryTypesFile, usualPathIn } from '#server/config/own-schema.ts';
 import { schemaTextsAt, switchesStatedIn } from '#server/config/stated-switches.ts';
@@ -92,15 +93,11 @@ function readManifest(folder: string): Members {
   try {
     // `trim` also removes a byte order mark.
     const manifest: unknown = JSON.parse(readFileSync(file, 'utf8').trim());
-    if (isObject(manifest)) return manifest;
+    if (is.record(manifest)) return manifest;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
   throw new UsageError('package.json is not a JSON object: correct it first. Nothing was written.');
-}
-
-function isObject(value: unknown): value is Members {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Templates have no dot in front, since npm does not pack a `.gitignore`. */
@@ -171,7 +168,7 @@ function extendManifest(folder: string, manifest: Members, hasApp: boolean): rea
   const wanted: Record<'scripts' | 'devDependencies', Members> = JSON.parse(additions);
   // TypeScript 7 finds no packages under Yarn's Plug'n'Play.
   if ('pnp' in process.versions) wanted.devDependencies = { ...wanted.devDependencies, typescript: '~6.0.3' };
-  const present = (section: string): Members => (isObject(manifest[section]) ? manifest[section] : {});
+  const present = (section: string): Members => (is.record(manifest[section]) ? manifest[section] : {});
   const scripts = Object.entries(wanted.scripts).filter(
     ([name]) => (present('scripts')[name] ?? noTest) === noTest && !(hasApp && name === 'typecheck'),
   );
@@ -192,7 +189,7 @@ function extendManifest(folder: string, manifest: Members, hasApp: boolean): rea
 
 function warningsOf(folder: string, { dependencies }: Members): readonly string[] {
   const warnings: string[] = [];
-  const source = isObject(dependencies) ? dependencies['instaface'] : null;
+  const source = is.record(dependencies) ? dependencies['instaface'] : null;
   if (typeof source !== 'string' || !/^(file:)?(\.\/)?[^/\\]+\.tgz$/.test(source))
     warnings.push(
       'the image needs the packed file of Instaface: copy it here, and run `npm install ./instaface-*.tgz`',

@@ -1,4 +1,5 @@
 /** Reads the argument of a call such as `graph.vote({ person, post })`. */
+import * as is from '#consensus/collections/checks.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
@@ -10,7 +11,7 @@ import type { CombinedParts } from '#server/graph/evaluation/combination-holders
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { mergeProperties } from '#server/graph/json.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
-import { checkedLeaf, isObject } from './function-inputs.ts';
+import { checkedLeaf } from './function-inputs.ts';
 import { lookupsOf } from './outline.ts';
 
 /** The combination that a function looks up. Null if a part has no value, so no entity has the combination. Throws GraphError BAD_INPUT. */
@@ -21,7 +22,7 @@ export function askedCombination(
 ): { readonly combination: Combination; readonly parts: CombinedParts } | null {
   const declaration = declaredEntity(declarations, type);
   const given: unknown = JSON.parse(json);
-  const entries = Object.entries(isObject(given) ? given : {});
+  const entries = Object.entries(is.record(given) ? given : {});
   const combination = declaration.combinations?.find(
     ({ fields }) => fields.length === entries.length && entries.every(([name]) => fields.includes(name)),
   );

@@ -1,5 +1,6 @@
 /** Reads what a function gives to `where`, `orderBy` and `thenBy`. It does for functions what GraphQL and `list-plan.ts` do for clients. */
 import { Kind, type TypeNode } from 'graphql';
+import * as is from '#consensus/collections/checks.ts';
 import { filterableIn } from '#server/declarations/filterable.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { declaredAssociation, idOfType } from '#server/gateway/resolvers/arguments.ts';
@@ -18,7 +19,7 @@ import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, IsCaller, ordersIn, type OrderBy, type Where } from '#server/graph/query/where.ts';
 import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
-import { checkedLeaf, isObject } from './function-inputs.ts';
+import { checkedLeaf } from './function-inputs.ts';
 import { describe } from './given-values.ts';
 import type { ListName } from './messages.ts';
 
@@ -107,7 +108,7 @@ class ListInputs {
 
   read(json: string, type: TypeNode, argument: string): Where {
     const input = this.#value(JSON.parse(json), type, argument, 0);
-    return isObject(input) ? input : {};
+    return is.record(input) ? input : {};
   }
 
   #value(value: unknown, type: TypeNode, path: string, depth: number): unknown {
@@ -123,7 +124,7 @@ class ListInputs {
     }
     const fields = this.#known.input(type.name.value)?.fields;
     if (fields === undefined) return checkedLeaf(value, type.name.value, path, this.#known);
-    if (!isObject(value)) throw new GraphError('BAD_INPUT', `${path} must be an object, not ${describe(value)}`);
+    if (!is.record(value)) throw new GraphError('BAD_INPUT', `${path} must be an object, not ${describe(value)}`);
     const members = Object.entries(value).map(([name, member]) => {
       const field = fields.find((each) => each.name.value === name);
       if (field === undefined) {

@@ -1,5 +1,6 @@
 /** Reads the input of a call such as `graph.createTool(…)`. It does for functions what GraphQL does for clients. */
 import { GraphQLError, Kind, specifiedScalarTypes, type InputValueDefinitionNode, type TypeNode } from 'graphql';
+import * as is from '#consensus/collections/checks.ts';
 import { entityTypes } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { scalars } from '#server/gateway/resolvers/scalars.ts';
@@ -38,7 +39,7 @@ export class FunctionInputs {
   read(mutation: string, json: string): Values {
     const type = this.#inputTypes.get(mutation);
     const input = type && this.#value(JSON.parse(json), type, `${mutation}: input`);
-    if (!isObject(input)) throw new GraphError('BAD_INPUT', `${mutation}: the input is missing`);
+    if (!is.record(input)) throw new GraphError('BAD_INPUT', `${mutation}: the input is missing`);
     return input;
   }
 
@@ -59,7 +60,7 @@ export class FunctionInputs {
     const types = typesByName(fields);
     const hasId = types.has('id');
     const value = hasId && typeof given === 'string' ? { id: given } : given;
-    if (!isObject(value)) throw new GraphError('BAD_INPUT', `${path} must be an object, not ${describe(value)}`);
+    if (!is.record(value)) throw new GraphError('BAD_INPUT', `${path} must be an object, not ${describe(value)}`);
     if (hasId && (value['id'] ?? null) === null) throw new GraphError('BAD_INPUT', `${path}.id is required`);
     const members: Record<string, unknown> = {};
     for (const name of Object.keys(value)) {
@@ -85,7 +86,7 @@ export class FunctionInputs {
 
 function scalarOf(value: unknown, type: string, path: string): unknown {
   if (type === 'ID') {
-    const id = isObject(value) ? value['id'] : value;
+    const id = is.record(value) ? value['id'] : value;
     if (typeof id === 'string') return id;
     throw new GraphError('BAD_INPUT', `${path} must be an entity or an id, not ${describe(value)}`);
   }
@@ -109,8 +110,4 @@ export function checkedLeaf(value: unknown, type: string, path: string, known: K
     if (!(error instanceof GraphQLError)) throw error;
     throw new GraphError('BAD_INPUT', `${path} must have the type ${type}, and is ${describe(value)}`);
   }
-}
-
-export function isObject(value: unknown): value is Values {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

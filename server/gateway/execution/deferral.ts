@@ -11,6 +11,7 @@ import type {
   InlineFragmentNode,
   SelectionSetNode,
 } from 'graphql';
+import * as is from '#consensus/collections/checks.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { CompiledDocument, type CompiledOperation } from '../documents/compiled-document.ts';
@@ -73,7 +74,7 @@ async function* incrementalResults(
   const volatile = new Set(
     request.operation.rootFields.flatMap((field) => (field.readsGraph ? [] : field.responseKey)),
   );
-  const isTrueYet = isObject(data) && holds(data, begun.data, volatile);
+  const isTrueYet = is.record(data) && holds(data, begun.data, volatile);
   const found = isTrueYet ? parts(data).filter((part) => Object.keys(part.data).length > 0) : parts(begun.data);
   if (found.length === 0) return yield sent;
   const errors = newErrors(whole, begun);
@@ -121,8 +122,8 @@ function holds(answer: unknown, sent: unknown, except: ReadonlySet<string> = new
       answer.length === sent.length &&
       sent.every((item, position) => holds(answer[position], item))
     );
-  if (!isObject(sent)) return Object.is(answer, sent);
-  return isObject(answer) && Object.keys(sent).every((key) => except.has(key) || holds(answer[key], sent[key]));
+  if (!is.record(sent)) return Object.is(answer, sent);
+  return is.record(answer) && Object.keys(sent).every((key) => except.has(key) || holds(answer[key], sent[key]));
 }
 
 function withoutFragments(operation: CompiledOperation, fragments: Labels): CompiledOperation {
@@ -183,7 +184,7 @@ function partsIn(
       for (const [position, item] of value.entries()) visit(set, item, [...path, position]);
       return;
     }
-    if (!isObject(value)) return;
+    if (!is.record(value)) return;
     for (const selection of set.selections) {
       if (selection.kind === Kind.FIELD) {
         const key = aliasOrName(selection);
@@ -203,7 +204,7 @@ function partsIn(
 /** The part of a value that these selection sets select. The value may hold more. */
 function selected(document: DocumentNode, sets: readonly SelectionSetNode[], value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item) => selected(document, sets, item));
-  if (sets.length === 0 || !isObject(value)) return value;
+  if (sets.length === 0 || !is.record(value)) return value;
   const asked = new Map<string, SelectionSetNode[]>();
   const collect = ({ selections }: SelectionSetNode): void => {
     for (const selection of selections) {
@@ -229,8 +230,4 @@ function setOf(document: DocumentNode, fragment: Fragment): SelectionSetNode {
 
 function aliasOrName({ alias, name }: FieldNode): string {
   return (alias ?? name).value;
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
