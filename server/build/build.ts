@@ -24,7 +24,7 @@ const parts: readonly Part[] = [
   {
     name: 'client',
     output: 'web/dist',
-    sources: ['schema', 'server/client', 'server/import-export', 'server/graph/posts', 'web'],
+    sources: ['schema', 'server/client', 'server/graph/posts', 'web'],
     build: async () => (await import('./build-parts.ts')).buildClient(),
   },
 ];
