@@ -23,7 +23,7 @@ const document = `query Recorded { undeclared(all: true) { storedCount(type: "")
 /** The graph of a running cluster, read through its API. */
 export async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
   const reader = new ExportReader(urls);
-  await reader.begin();
+  await reader.begin().catch(explain);
   const { undeclared } = await reader.client.query<{ undeclared: Recorded }>(document).catch(explain);
   const { associationTypes, entityTypes, formerLists, guards, ruleInputs } = undeclared;
   const typesAt = (association: string | null): string =>

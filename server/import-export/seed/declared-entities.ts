@@ -1,5 +1,5 @@
 /** The entity types that the nodes declare, and what their fields take. */
-import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
+import type { Declared, DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
 import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/import-export/formats/column.ts';
 
@@ -12,47 +12,25 @@ export function kindOfValue({ type, values }: DeclaredProperty): ItemKind {
   return type === 'Boolean' ? 'boolean' : 'text';
 }
 
-export type DeclaredType = Omit<DeclaredEntityType, 'combinations'>;
+export type DeclaredType = DeclaredEntityType;
+
+/** Only operators get `digest` and `abandoned`. */
+export type DeclaredSchema = Pick<
+  Declared,
+  'entityTypes' | 'maySetCreatedAt' | 'hidesUndeclared' | 'digest' | 'abandoned'
+>;
 
 // A fragment would have to name the type, which gets a prefix if the app uses its name.
 const properties = 'properties { name type values isList isRequired isUnique isComputed defaultValue }';
-const document = `query Declared { declared { entityTypes {
-  type key singular plural update ${properties} renamed { property value was }
-  associations { field input type inverse isList isRequired to ${properties} } } } }`;
+const document = `query Declared { declared { maySetCreatedAt hidesUndeclared digest abandoned entityTypes {
+  type key singular plural combinations mayReadAll ${properties} renamed { property value was }
+  associations { field type inverse isList isRequired to ${properties} } } } }`;
 
-export async function askForDeclaredTypes(client: Client): Promise<readonly DeclaredType[]> {
-  const { declared } = await client.query<{ readonly declared: { readonly entityTypes: readonly DeclaredType[] } }>(
-    document,
-  );
-  return declared.entityTypes;
+export async function askForDeclared(client: Client): Promise<DeclaredSchema> {
+  return (await client.query<{ readonly declared: DeclaredSchema }>(document)).declared;
 }
 
-/** The fields of the unique combinations, by type. It is a query of its own, since `check` and `export` also ask nodes that lack them. */
-export async function askForCombinations(
-  client: Client,
-): Promise<ReadonlyMap<string, DeclaredEntityType['combinations']>> {
-  const { declared } = await client.query<{
-    readonly declared: { readonly entityTypes: readonly Pick<DeclaredEntityType, 'type' | 'combinations'>[] };
-  }>('query Combinations { declared { entityTypes { type combinations } } }');
-  return new Map(declared.entityTypes.map(({ type, combinations }) => [type, combinations]));
-}
-
-export async function maySetCreatedAt(client: Client): Promise<boolean> {
-  const { declared } = await client.query<{ readonly declared: { readonly maySetCreatedAt: boolean } }>(
-    'query MaySetCreatedAt { declared { maySetCreatedAt } }',
-  );
-  return declared.maySetCreatedAt;
-}
-
-/** Whether only operators read undeclared properties. */
-export async function hidesUndeclared(client: Client): Promise<boolean> {
-  const { declared } = await client.query<{ readonly declared: { readonly hidesUndeclared: boolean } }>(
-    'query HidesUndeclared { declared { hidesUndeclared } }',
-  );
-  return declared.hidesUndeclared;
-}
-
-/** Whether undeclared properties are hidden from this client. Under rules, only operators may set `createdAt`. */
-export async function missesUndeclared(client: Client): Promise<boolean> {
-  return (await hidesUndeclared(client)) && !(await maySetCreatedAt(client));
+/** The name under which the entities of a type are stored, which may be a former one. */
+export function storedTypeOf({ type, renamed }: DeclaredType): string {
+  return renamed.find(({ property }) => property === null)?.was ?? type;
 }

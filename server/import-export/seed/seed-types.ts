@@ -1,8 +1,7 @@
 /** The types of an app as a seed needs them: what their entities take, and by what they are found. */
-import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
-import { askForCombinations, askForDeclaredTypes, kindOfValue, type DeclaredType } from './declared-entities.ts';
+import { kindOfValue, type DeclaredType } from './declared-entities.ts';
 
 export interface SeedProperty {
   readonly name: string;
@@ -40,15 +39,11 @@ export interface SeedType {
 }
 
 /** The entity types that the nodes declare, by their names. */
-export async function askForSeedTypes(client: Client): Promise<ReadonlyMap<string, SeedType>> {
-  const [types, combinations] = await Promise.all([askForDeclaredTypes(client), askForCombinations(client)]);
-  return new Map(types.map((each) => [each.type, seedTypeOf(each, combinations.get(each.type) ?? [])]));
+export function seedTypesOf(declared: readonly DeclaredType[]): ReadonlyMap<string, SeedType> {
+  return new Map(declared.map((each) => [each.type, seedTypeOf(each)]));
 }
 
-function seedTypeOf(
-  { type, key, singular, plural, properties, associations }: DeclaredType,
-  combinations: SeedType['combinations'],
-): SeedType {
+function seedTypeOf({ type, key, singular, plural, combinations, properties, associations }: DeclaredType): SeedType {
   const others = properties.filter(({ name, isUnique }) => isUnique && name !== key).map(({ name }) => name);
   return {
     type,

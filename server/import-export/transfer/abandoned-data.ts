@@ -2,35 +2,22 @@
  * A cluster keeps the data that its schema has given up, and its export has it too. A cluster with the same schema takes
  * all values as they are, since another value could decide a rule otherwise. This finds the lines that it has no place for.
  */
-import type { Client } from '#server/client/client.ts';
 import { comparePositions, globalIdOrNull } from '#server/graph/opaque-text.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
-import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import { storedTypeOf, type DeclaredSchema, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
 import { askForAssociationNames } from './export-fit.ts';
-import { storedTypeOf } from './export-reader.ts';
+import type { ImportTarget } from './import-batches.ts';
 import type { AssociationRecord, CheckedGraph, ExportContent, ImportRecord, SentRecord } from './import-records.ts';
-
-interface SchemaOfNodes {
-  /** Null if the client is no operator, or the nodes do not tell. */
-  readonly digest: string | null;
-  readonly abandoned: readonly string[];
-}
-
-export async function askForSchema(client: Client): Promise<SchemaOfNodes> {
-  const document = 'query SchemaDigest { declared { digest abandoned } }';
-  return (await client.query<{ readonly declared: SchemaOfNodes }>(document)).declared;
-}
 
 /** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */
 export async function asCopy(
   graph: CheckedGraph,
-  client: Client,
-  { abandoned, digest }: SchemaOfNodes,
+  { clients: [client], declared }: ImportTarget,
 ): Promise<CheckedGraph | null> {
+  const { abandoned, digest, entityTypes: types } = declared;
   const { ofExport } = graph;
   if (ofExport?.schema === undefined || ofExport.schema !== digest) return null;
-  const types = await askForDeclaredTypes(client);
   const associationNames = await askForAssociationNames(client, types);
   const dropped = new Set(
     ofExport.undeclared?.filter((type) => typeof type === 'string' && !associationNames.has(type)),
@@ -60,7 +47,7 @@ export async function asCopy(
   };
 }
 
-interface Schema extends Pick<SchemaOfNodes, 'abandoned'> {
+interface Schema extends Pick<DeclaredSchema, 'abandoned'> {
   readonly types: readonly DeclaredType[];
   readonly associationNames: ReadonlyMap<string, string>;
   /** The association types that the exporting cluster has not declared either. Any other unknown one is refused. */

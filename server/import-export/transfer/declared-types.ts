@@ -1,11 +1,5 @@
 /** The types that an import writes: entity types, and the association between them. The nodes report which types they declare. */
-import type { Client } from '#server/client/client.ts';
-import {
-  askForDeclaredTypes,
-  hidesUndeclared,
-  kindOfValue,
-  type DeclaredType,
-} from '#server/import-export/seed/declared-entities.ts';
+import { kindOfValue, type DeclaredSchema, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import type { ValueKind } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -86,13 +80,12 @@ interface WantedKinds {
 }
 
 /** Throws UsageError if the nodes declare no such types. */
-export async function kindsOf(client: Client, wanted: WantedKinds): Promise<ImportKinds> {
-  const declared = await askForDeclaredTypes(client);
-  const types = wanted.allowIncomplete === true ? declared.map(requiringNothing) : declared;
+export function kindsOf({ entityTypes, hidesUndeclared }: DeclaredSchema, wanted: WantedKinds): ImportKinds {
+  const types = wanted.allowIncomplete === true ? entityTypes.map(requiringNothing) : entityTypes;
   const { type, edge } = wanted;
   const owners = types.filter((each) => type === undefined || each.type === type);
   const kinds = chosenKinds(types, edge === undefined ? wanted : { ...wanted, edge: associationTypeOf(edge, owners) });
-  return { ...kinds, hidesUndeclared: await hidesUndeclared(client) };
+  return { ...kinds, hidesUndeclared };
 }
 
 function requiringNothing(type: DeclaredType): DeclaredType {

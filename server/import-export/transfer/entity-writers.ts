@@ -211,7 +211,7 @@ export class CopiedEntities extends EntityWriter {
   }
 
   operationOf({ type, properties, createdAt }: EntityRecord): object {
-    return { createEntity: { type, properties, ...(this.#sending.target.maySetCreatedAt && { createdAt }) } };
+    return { createEntity: { type, properties, ...(this.#sending.target.declared.maySetCreatedAt && { createdAt }) } };
   }
 
   async commit(batch: LineBatch, client: Client): Promise<BatchAnswer> {

@@ -3,21 +3,14 @@
  * halfway would leave entities without their associations, and doubles of those that have no key. This finds the causes before anything is sent.
  */
 import { GraphError, type Client } from '#server/client/client.ts';
-import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
+import type { GraphImport } from './import-batches.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
 import { inRequests, lookUp, type UniqueValue } from './find/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
 export const adviceOnConflict = 'import the file into an empty cluster, such as one that `up --no-demo` starts';
-
-interface Fit {
-  readonly file: string;
-  readonly client: Client;
-  readonly cluster: string;
-  /** Lines that the cluster refuses may be left out, unless other entities need them. */
-  readonly skipsErrors: boolean;
-}
 
 /** An entity of the file that cannot be created. */
 interface Misfit extends Pick<EntityRecord, 'line' | 'name'> {
@@ -27,10 +20,15 @@ interface Misfit extends Pick<EntityRecord, 'line' | 'name'> {
   readonly isDouble?: boolean;
 }
 
-/** Throws GraphError with the line. */
-export async function checkExportFits(graph: CheckedGraph, content: ExportContent, fit: Fit): Promise<void> {
-  const { client, file, skipsErrors } = fit;
-  const declared = await askForDeclaredTypes(client);
+/** Throws GraphError with the line. With `--skip-errors`, lines that the cluster refuses may be left out, unless other entities need them. */
+export async function checkExportFits(
+  graph: CheckedGraph,
+  content: ExportContent,
+  { options, target }: GraphImport,
+): Promise<void> {
+  const { file, skipErrors: skipsErrors = false } = options;
+  const [client] = target.clients;
+  const declared = target.declared.entityTypes;
   const types = new Map(declared.flatMap((each) => namesOf(each, null).map((name) => [name, each] as const)));
   const associationNames = await askForAssociationNames(client, declared);
   const refuse = ({ line, code, cause }: Omit<Misfit, 'name'>, advice?: string): never => {
@@ -54,7 +52,7 @@ export async function checkExportFits(graph: CheckedGraph, content: ExportConten
 
   const misfits = new DiskMap('');
   try {
-    const isOwn = content.cluster === fit.cluster;
+    const isOwn = content.cluster === target.cluster;
     for await (const entities of inRequests(entitiesOf(graph))) {
       const found = await misfitsAmong(entities, { client, types, used, isOwn });
       for (const misfit of found) if (!skipsErrors || misfit.isDouble === true) refuse(misfit);

@@ -3,12 +3,11 @@ import { builtInName } from '#server/declarations/later-files.ts';
 import { jsonLines, type ExportForm, GraphStage } from './export-stage.ts';
 import { allAssociations, type ListPosition } from './graph-pages.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
-import { missesUndeclared } from '#server/import-export/seed/declared-entities.ts';
+import { storedTypeOf, type DeclaredSchema } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { filePathsIn } from '#server/modules/files/exported-files.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
-import { askForSchema } from './abandoned-data.ts';
-import { ExportReader, storedTypeOf } from './export-reader.ts';
+import { ExportReader } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
 import { type EntityLine } from './graph-file.ts';
 
@@ -39,14 +38,14 @@ export async function exportWith(
   const reader = new ExportReader(urls);
   const stage = await GraphStage.open(file);
   try {
-    const { cluster } = await reader.begin();
+    const { cluster, declared } = await reader.begin();
     // Commits up to this one are in the file; commits after `lastIndex` are not.
     const firstIndex = String(reader.index);
     const { outline, form } = choose(reader);
-    const ofRights = await checkRights(reader, outline);
+    const ofRights = checkRights(declared, outline);
     stage.form = form;
     for (const entity of outline) await exportType(entity, { reader, stage, onProgress });
-    const { digest } = await askForSchema(reader.client);
+    const { digest } = declared;
     const undeclared = reader.undeclaredAssociations;
     const ofSchema = digest === null ? {} : { schema: digest, ...(undeclared.length > 0 && { undeclared }) };
     const counts = await stage.finish({ cluster, index: firstIndex, ...ofSchema });
@@ -79,13 +78,13 @@ export async function exportWith(
  * Says so if rules may keep something out of the file. Whoever gives a token has chosen whose view is exported. A command without one is a visitor
  * by accident, so it fails before it can replace a whole export by a part.
  */
-async function checkRights(reader: ExportReader, outline: readonly EntityOutline[]): Promise<readonly string[]> {
-  const guarded = await reader.guardedTypes();
-  const needed = reader.types.filter((each) =>
+function checkRights(declared: DeclaredSchema, outline: readonly EntityOutline[]): readonly string[] {
+  const needed = declared.entityTypes.filter((each) =>
     outline.some(({ type }) => type === storedTypeOf(each) || type === each.type),
   );
-  const hidden = guarded.filter((name) => needed.some(({ type }) => type === name)).join(', ');
-  if (hidden === '') return (await missesUndeclared(reader.client)) ? [withoutUndeclared] : [];
+  const hidden = needed.flatMap(({ type, mayReadAll }) => (mayReadAll ? [] : type)).join(', ');
+  // Under rules, only operators may set `createdAt`.
+  if (hidden === '') return declared.hidesUndeclared && !declared.maySetCreatedAt ? [withoutUndeclared] : [];
   if (hasToken())
     return [`The file lacks what rules hide from this token, of ${hidden}. The role operate reads everything.`];
   throw new UsageError(`Nothing was exported, since rules hide data of ${hidden} from visitors: ${rightsAdvice}.`);

@@ -2,7 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '#server/client/client.ts';
 import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
 import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
-import { askForDeclaredTypes, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import {
+  askForDeclared,
+  storedTypeOf,
+  type DeclaredSchema,
+  type DeclaredType,
+} from '#server/import-export/seed/declared-entities.ts';
 import { fittingPage } from './find/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
@@ -40,8 +45,6 @@ interface StoredTypes {
     readonly isList: boolean;
     /** The field that declares these associations. Null if only `undeclared` shows all of these associations. */
     readonly declaredAs: string | null;
-    /** Whether the graph has any of these. Absent if it was not asked for. */
-    readonly isUsed?: boolean;
   }[];
 }
 
@@ -75,29 +78,22 @@ export class ExportReader implements GraphPages<ReadEdge> {
   }
 
   /** Sets `index` so that it includes everything that was acknowledged to any client before. */
-  async begin(): Promise<{ readonly cluster: string }> {
-    this.types = await askForDeclaredTypes(this.client);
+  async begin(): Promise<{ readonly cluster: string; readonly declared: DeclaredSchema }> {
+    const declared = await askForDeclared(this.client);
+    this.types = declared.entityTypes;
     const data = await this.client.query<{ cluster: { id: string } }>(
       `query Begin @read(consistency: LINEARIZABLE) { cluster { id } ${anyRead(this.types)} }`,
     );
     const document = `query Stored { ${rawField} { entityTypes associationTypes { type fromType inverse isList declaredAs } } }`;
     this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
     const { entityTypes, associationTypes } = this.#stored;
-    const declared = new Set(this.types.map(storedTypeOf));
+    const storedNames = new Set(this.types.map(storedTypeOf));
     const raw = associationTypes.filter(({ declaredAs }) => declaredAs === null);
     this.#raw = {
-      entities: new Set(entityTypes.filter((type) => !declared.has(type))),
+      entities: new Set(entityTypes.filter((type) => !storedNames.has(type))),
       associations: new Set(raw.map(({ type }) => type)),
     };
-    return { cluster: data.cluster.id };
-  }
-
-  /** The entity types of which rules may hide entities or properties from this client. */
-  async guardedTypes(): Promise<readonly string[]> {
-    const { declared } = await this.client.query<{
-      readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'mayReadAll'>[] };
-    }>('query Rights { declared { entityTypes { type mayReadAll } } }');
-    return declared.entityTypes.filter(({ mayReadAll }) => !mayReadAll).map(({ type }) => type);
+    return { cluster: data.cluster.id, declared };
   }
 
   /** All types to read, with their associations, by their stored names. */
@@ -217,11 +213,6 @@ export class ExportReader implements GraphPages<ReadEdge> {
   get index(): number {
     return this.client.connection.seen;
   }
-}
-
-/** The name under which the entities of a type are stored, which may be a former one. */
-export function storedTypeOf({ type, renamed }: DeclaredType): string {
-  return renamed.find(({ property }) => property === null)?.was ?? type;
 }
 
 type ReadList = Connection<never> | { readonly associations: UndeclaredList };

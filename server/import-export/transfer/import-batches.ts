@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
 import type { AssociationRecord, SentGraph, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
-import { askForDeclaredTypes, maySetCreatedAt } from '#server/import-export/seed/declared-entities.ts';
+import { askForDeclared } from '#server/import-export/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
 import type { BatchAnswer, BatchTarget, LineBatch, LineOperation } from './send-lines.ts';
 import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
@@ -34,9 +34,9 @@ interface Begun {
  */
 export async function openTarget(urls: readonly string[]) {
   const first = retryingClient(urls);
-  const read = anyRead(await askForDeclaredTypes(first));
+  const declared = await askForDeclared(first);
   const { cluster } = await first.query<Begun>(
-    `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } ${read} }`,
+    `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } ${anyRead(declared.entityTypes)} }`,
   );
   const followers = urls.filter((url) => url !== cluster.leader?.publicUrl);
   const readers = followers.length > 0 ? followers : urls;
@@ -55,7 +55,7 @@ export async function openTarget(urls: readonly string[]) {
     ...options,
     /** Only the triggers of an app make them necessary. */
     marks: options.functions && (await askForMarks(first)),
-    maySetCreatedAt: await maySetCreatedAt(first),
+    declared,
     clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, nth) => clientOf(nth + 1))] as const,
   };
 }

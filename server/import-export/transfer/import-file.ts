@@ -2,6 +2,7 @@ import { builtInName } from '#server/declarations/later-files.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { connectCommand } from '#server/client/command-token.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
+import { askForDeclared } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { CheckedGraph, DryRun } from './import-records.ts';
 import { untilMaterialized } from './wait-for-cluster.ts';
@@ -11,7 +12,7 @@ import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys, checkRequired } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
-import { asCopy, askForSchema } from './abandoned-data.ts';
+import { asCopy } from './abandoned-data.ts';
 import { EntityNames } from './find/entity-names.ts';
 import { findKeyless } from './find/keyless-entities.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
@@ -44,7 +45,7 @@ export async function importFile(options: FileImportOptions): Promise<ImportSumm
     const kinds =
       format === 'jsonl'
         ? null
-        : { ...(await kindsOf(target.clients[0], options)), setsCreatedAt: target.maySetCreatedAt };
+        : { ...kindsOf(target.declared, options), setsCreatedAt: target.declared.maySetCreatedAt };
     const notes = openNotes(source.notes);
     try {
       const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
@@ -67,16 +68,15 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   const [client] = target.clients;
   const known = new EntityNames(target.marks);
   try {
-    const schema = graph.ofExport && (await askForSchema(client));
-    const copy = schema && (await asCopy(graph, client, schema));
+    const copy = await asCopy(graph, target);
     // Only operators get the digest.
-    const allowsSharedEmails = schema !== null && schema.digest !== null;
+    const allowsSharedEmails = kinds === null && target.declared.digest !== null;
     graph = copy ?? graph;
     options.onNotice?.(`${options.file}: ${graph.found.format}`);
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
-    if (graph.hasCreatedAt && !target.maySetCreatedAt)
+    if (graph.hasCreatedAt && !target.declared.maySetCreatedAt)
       options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
-    if (kinds !== null) await findKeyless(graph, { client, kinds, known });
+    if (kinds !== null) await findKeyless(graph, target.declared.entityTypes, { client, kinds, known });
     if (kinds !== null && options.skipErrors !== true) {
       const checking = { client, file: options.file, known };
       if (graph.foreignKeys.length > 0) await checkForeignKeys(graph, checking);
@@ -84,8 +84,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     }
     const jobType = await jobTypeIn(graph, client);
     const skipsErrors = options.skipErrors === true;
-    const fit = { file: options.file, client, cluster: target.cluster, skipsErrors };
-    const checkFit = async () => (graph.ofExport === null ? undefined : checkExportFits(graph, graph.ofExport, fit));
+    const checkFit = async () => (graph.ofExport === null ? undefined : checkExportFits(graph, graph.ofExport, of));
     const sender = new GraphSender(
       graph,
       { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
@@ -177,7 +176,7 @@ export async function tryImport(options: FileImportOptions): Promise<DryRun> {
 async function kindsToTry(options: EdgeImportOptions): Promise<ImportKinds> {
   if (options.urls.length === 0) return friends;
   try {
-    return await kindsOf(connectCommand(options.urls, dryRunTimeouts), options);
+    return kindsOf(await askForDeclared(connectCommand(options.urls, dryRunTimeouts)), options);
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (isOfOwnType(options))

@@ -4,7 +4,7 @@ import { stringOrJson } from '#server/import-export/formats/json-values.ts';
 import { parseLocatedJson } from '#server/import-export/seed/located-json.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from '#server/import-export/seed/seed-entities.ts';
 import { SeedError } from '#server/import-export/seed/seed-forms.ts';
-import { askForSeedTypes } from '#server/import-export/seed/seed-types.ts';
+import { seedTypesOf } from '#server/import-export/seed/seed-types.ts';
 import { decodeText, readBytes } from '#server/import-export/text/read-text-file.ts';
 import { inDependencyOrder } from '#server/modules/undelete/dependency-order.ts';
 import { DiskMap } from './disk-map.ts';
@@ -57,19 +57,16 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
   const { file, type, urls } = options;
   const json = parseLocatedJson(file, decodeText(file, readBytes(source.path)));
   const target = await openTarget(urls);
-  const {
-    clients: [client],
-    marks,
-    maySetCreatedAt,
-  } = target;
+  const [client] = target.clients;
+  const { maySetCreatedAt, entityTypes } = target.declared;
   const {
     entities: all,
     leftOut,
     doubts,
-  } = new SeedReader({ ...json, file, type, maySetCreatedAt, types: await askForSeedTypes(client) });
+  } = new SeedReader({ ...json, file, type, maySetCreatedAt, types: seedTypesOf(entityTypes) });
   const entities = inOrder(await withoutGone(client, all));
   if (entities.length < all.length) leftOut.set('$existing', all.length - entities.length);
-  const found = await findPresent(client, entities, marks);
+  const found = await findPresent(client, entities, target.marks);
   const missing = entities.find((entity) => entity.isMentioned && !found.present.has(entity));
   if (missing !== undefined) {
     const name = stringOrJson(missing.properties.get(uniqueOf(missing) ?? ''));

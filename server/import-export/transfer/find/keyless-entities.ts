@@ -7,7 +7,8 @@ import type { Client } from '#server/client/client.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
 import { chunks, lookUpsPerRequest } from './look-up.ts';
 import { endsOfRow } from './row-marks.ts';
-import { askForSeedTypes, type SeedType } from '#server/import-export/seed/seed-types.ts';
+import { seedTypesOf, type SeedType } from '#server/import-export/seed/seed-types.ts';
+import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { identitiesOf, looks, singlesOf, storedEntities } from './stored-entities.ts';
 import type { EntityValues, StoredEntity } from './stored-entities.ts';
 import type { ImportKinds, NamedKind } from '../declared-types.ts';
@@ -22,14 +23,18 @@ interface Finding {
   readonly known: EntityNames;
 }
 
-export async function findKeyless(graph: CheckedGraph, finding: Finding): Promise<void> {
+export async function findKeyless(
+  graph: CheckedGraph,
+  types: readonly DeclaredType[],
+  finding: Finding,
+): Promise<void> {
   const { client, kinds, known } = finding;
   const named = [kinds.from, kinds.to, ...graph.foreignKeys.flatMap((field) => kinds.foreignKeys.get(field)?.to ?? [])];
   const keyless = new Map(named.filter(({ isKeyless }) => isKeyless).map((kind) => [kind.type, kind]));
   if (keyless.size === 0) return;
   let candidates: Candidates | undefined;
   try {
-    for (const type of (await askForSeedTypes(client)).values()) {
+    for (const type of seedTypesOf(types).values()) {
       const kind = keyless.get(type.type);
       if (kind === undefined) continue;
       for await (const page of storedEntities(client, type, known.marks))

@@ -1,10 +1,9 @@
 import { GraphError } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { askForDeclaredTypes } from '#server/import-export/seed/declared-entities.ts';
+import { storedTypeOf } from '#server/import-export/seed/declared-entities.ts';
 import { askForNeededPaths } from '#server/modules/undelete/ask-for-paths.ts';
 import type { NeededPath, NeededPaths } from '#server/modules/undelete/needed-paths.ts';
 import { askForAssociationNames } from '../export-fit.ts';
-import { ExportReader, storedTypeOf } from '../export-reader.ts';
 import type { GraphImport } from '../import-batches.ts';
 import type { SentGraph } from '../import-records.ts';
 
@@ -29,7 +28,7 @@ export async function hidingPathsOf(graph: SentGraph, of: GraphImport): Promise<
   const mayLoseRequired = options.skipErrors === true && kinds !== null && kinds.from.required.length > 0;
   if (notes.get('progress') === null) {
     const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
-    const paths = needsPaths ? ((await askForPaths(of)) ?? (await assumedPaths(graph, of))) : noPaths;
+    const paths = needsPaths ? ((await askForPaths(of)) ?? assumedPaths(graph, of)) : noPaths;
     const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
     // After an interruption, a row without a key is recognised only if it was written with its foreign keys.
     if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless || graph.isSeed)
@@ -49,8 +48,8 @@ export async function hidingPathsOf(graph: SentGraph, of: GraphImport): Promise<
 }
 
 /** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
-async function assumedPaths({ isSeed }: SentGraph, { options, kinds }: GraphImport): Promise<PathsOfSchema> {
-  if (isSeed || (await new ExportReader(options.urls).guardedTypes()).length === 0) return noPaths;
+function assumedPaths({ isSeed }: SentGraph, { target, kinds }: GraphImport): PathsOfSchema {
+  if (isSeed || target.declared.entityTypes.every(({ mayReadAll }) => mayReadAll)) return noPaths;
   if (kinds === null)
     throw new UsageError(
       `Only operators can import an export so that the rules hold all the time. ${adviceOnExposure}`,
@@ -68,7 +67,7 @@ async function askForPaths({ target }: GraphImport): Promise<PathsOfSchema | nul
   const [client] = target.clients;
   try {
     const paths = await askForNeededPaths(client);
-    const declared = await askForDeclaredTypes(client);
+    const declared = target.declared.entityTypes;
     const renamed = [...(await askForAssociationNames(client, declared))].filter(([stored, name]) => stored !== name);
     return {
       ...paths,
