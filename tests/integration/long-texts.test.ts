@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { importFile } from '#server/import-export/transfer/import-file.ts';
 import { ExportReader } from '#server/import-export/transfer/export-reader.ts';
-import { allEntities } from '#server/import-export/transfer/graph-pages.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Graph } from '#server/embedded/start.ts';
@@ -126,7 +125,7 @@ test('an export reads more texts than one answer may hold', async () => {
   const reader = new ExportReader([graph.url]);
   await reader.begin();
   const posts = [];
-  for await (const page of allEntities(reader, 'Post')) posts.push(...page);
+  for await (const { items } of reader.entities('Post')) posts.push(...items);
   expect(posts.filter(({ properties }) => properties['body'] === longest).length).toBe(100);
 });
 

@@ -1,7 +1,6 @@
 import type { EntityOutline } from '#server/declarations/graph-outline.ts';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { jsonLines, type ExportForm, GraphStage } from './export-stage.ts';
-import { allAssociations, type ListPosition } from './graph-pages.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
 import { storedTypeOf, type DeclaredSchema } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -107,9 +106,7 @@ interface Export {
 
 async function exportType(entity: EntityOutline, { reader, stage, onProgress }: Export): Promise<void> {
   let done = 0;
-  let after: string | null = null;
-  do {
-    const { items, next, totalCount } = await reader.entities(entity.type, after);
+  for await (const { items, totalCount } of reader.entities(entity.type)) {
     const kept = items.filter((item) => !isScheduledJob(item));
     stage.addEntities(
       kept.map(({ id, type, properties, createdAt }) => ({ kind: 'entity', id, type, properties, createdAt })),
@@ -118,11 +115,10 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
       for (const address of filePathsIn(JSON.stringify(items)))
         if (!stage.hasFile(address)) await stage.addFile(address, (take) => reader.file(address, take));
     const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
-    await exportLists(lists, reader, stage);
+    for await (const lines of reader.associations(lists)) await stage.addAssociations(lines);
     done += items.length;
     onProgress({ stage: items[0]?.type ?? entity.type, done, total: Math.max(totalCount ?? 0, done) });
-    after = next;
-  } while (after !== null);
+  }
 }
 
 /**
@@ -133,13 +129,4 @@ function isScheduledJob({ type, properties }: Pick<EntityLine, 'type' | 'propert
   const { function: name, schedule, times } = properties;
   const isOfCluster = typeof times === 'string' || (typeof name === 'string' && name.startsWith('migration '));
   return builtInName(type) === 'Job' && isOfCluster && schedule !== undefined && schedule === name;
-}
-
-async function exportLists(positions: readonly ListPosition[], reader: ExportReader, stage: GraphStage): Promise<void> {
-  for await (const { of, associations } of allAssociations(reader, positions)) {
-    const { from } = of;
-    const type = reader.associationName(of.type);
-    const lines = associations.map(({ node, time, properties }) => ({ from, type, to: node.id, time, properties }));
-    await stage.addAssociations(lines.map((line) => ({ kind: 'association', ...line })));
-  }
 }

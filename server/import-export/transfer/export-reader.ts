@@ -1,31 +1,43 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '#server/client/client.ts';
-import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
-import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
+import { outlineOf, type AssociationOutline, type EntityOutline } from '#server/declarations/graph-outline.ts';
 import {
   askForDeclared,
   storedTypeOf,
   type DeclaredSchema,
   type DeclaredType,
 } from '#server/import-export/seed/declared-entities.ts';
-import { fittingPage } from './find/look-up.ts';
+import { fittingPage, listsPerRequest } from './find/look-up.ts';
+import type { AssociationLine } from './graph-file.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { fetchFile, type TakeParts } from '#server/modules/files/exported-files.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
-export interface ReadEntity {
+interface ReadEntity {
   readonly type: string;
   readonly id: string;
   readonly createdAt: string;
   readonly properties: Readonly<Record<string, unknown>>;
 }
 
-type EntityPage = Page<ReadEntity> & { readonly totalCount: number | null };
+interface EntityPage {
+  readonly items: readonly ReadEntity[];
+  readonly totalCount: number | null;
+}
 
-interface ReadEdge extends StoredEdge {
+interface ReadEdge {
   readonly time: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+  /** Null if it was just deleted, with its associations. */
+  readonly node: { readonly id: string } | null;
+}
+
+/** A position in the list of one entity's associations. */
+interface ListPosition extends AssociationOutline {
+  readonly from: string;
+  readonly after: string | null;
 }
 
 /** The field that shows data by its stored names. */
@@ -56,7 +68,7 @@ interface Connection<Item> {
 }
 
 /** Reads the whole graph through the API. Each answer belongs to one log index, never to a lower one than the answer before. */
-export class ExportReader implements GraphPages<ReadEdge> {
+export class ExportReader {
   readonly client: Client;
   types: readonly DeclaredType[] = [];
   /** The paths of the pictures whose files no node has. */
@@ -116,15 +128,24 @@ export class ExportReader implements GraphPages<ReadEdge> {
   }
 
   /** The name of an association type in the schema of the nodes; the stored one if it is not declared. */
-  associationName(type: string): string {
+  #associationName(type: string): string {
     return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;
   }
 
-  entities(type: string, after: string | null): Promise<EntityPage> {
-    return fittingPage(entitiesPerPage, (first) => this.#entityPage(type, after, first));
+  /** All entities of a type, page by page. */
+  async *entities(type: string): AsyncGenerator<EntityPage> {
+    let after: string | null = null;
+    do {
+      const page: Connection<ReadEntity> = await fittingPage(entitiesPerPage, (first) =>
+        this.#entityPage(type, after, first),
+      );
+      // An entity is null if it was deleted after the list was read.
+      yield { items: page.nodes.filter((node) => node !== null), totalCount: page.totalCount ?? null };
+      after = nextOf(page);
+    } while (after !== null);
   }
 
-  async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage> {
+  async #entityPage(type: string, after: string | null, first: number): Promise<Connection<ReadEntity>> {
     const isDeclared = !this.#raw.entities.has(type);
     const list = `entities(type: $type, first: ${first}, after: $after) {
       totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id createdAt properties } pageInfo { hasNextPage endCursor } }`;
@@ -133,14 +154,30 @@ export class ExportReader implements GraphPages<ReadEdge> {
       { type, after },
     );
     const { entities: page } = (isDeclared ? data : data.undeclared) as { entities: Connection<ReadEntity> };
-    // An entity is null if it was deleted after the list was read.
-    const items = page.nodes.filter((node) => node !== null);
-    return { items, next: nextOf(page), totalCount: page.totalCount ?? null };
+    return page;
   }
 
-  async associations(
-    positions: readonly ListPosition[],
-  ): Promise<readonly (Page<ReadEdge> & { readonly of: ListPosition })[]> {
+  /**
+   * The associations of these lists, page by page. A symmetric association is in the lists of both its ends, and is returned for only one of
+   * them. `waiting` holds at most one position per list, that of its next page.
+   */
+  async *associations(positions: readonly ListPosition[]): AsyncGenerator<readonly AssociationLine[]> {
+    const waiting = [...positions];
+    while (waiting.length > 0)
+      for (const { of, page } of await this.#listPages(waiting.splice(0, listsPerRequest))) {
+        const { from, isSymmetric } = of;
+        const type = this.#associationName(of.type);
+        yield page.edges.flatMap(({ node, time, properties }) =>
+          node === null || (isSymmetric && from > node.id)
+            ? []
+            : { kind: 'association', from, type, to: node.id, time, properties },
+        );
+        const after = nextOf(page);
+        if (after !== null) waiting.push({ ...of, after });
+      }
+  }
+
+  async #listPages(positions: readonly ListPosition[]) {
     const parameters = positions.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
     const isDeclared = positions.map(({ type }) => !this.#raw.associations.has(type));
     const lists = positions.map((_, nth) => {
@@ -159,8 +196,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
     );
     return positions.map((of, nth) => {
       const list = data[`l${nth}`] ?? missing(`associations of ${of.from}`);
-      const page = 'associations' in list ? withNodes(list.associations) : list;
-      return { of, items: page.edges, next: nextOf(page) };
+      return { of, page: 'associations' in list ? withNodes(list.associations) : list };
     });
   }
 

@@ -11,7 +11,7 @@ export interface UniqueValue {
 }
 
 export const lookUpsPerRequest = 500;
-const listsPerRequest = 50;
+export const listsPerRequest = 50;
 
 /** For each value, the id of the entity that has it, or null. `isLatest`: the read sees what others have just created. */
 export async function lookUp(
