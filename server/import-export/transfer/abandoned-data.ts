@@ -7,35 +7,27 @@ import type { ListPosition } from '#server/graph/entity.ts';
 import { storedTypeOf, type DeclaredSchema, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
 import { askForAssociationNames } from './export-fit.ts';
-import type { ImportTarget } from './import-batches.ts';
+import type { GraphImport } from './import-batches.ts';
 import type { AssociationRecord, CheckedGraph, ExportContent, ImportRecord, SentRecord } from './import-records.ts';
 
 /** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */
-export async function asCopy(
-  graph: CheckedGraph,
-  { clients: [client], declared }: ImportTarget,
-): Promise<CheckedGraph | null> {
-  const { abandoned, digest, entityTypes: types } = declared;
+export async function asCopy(graph: CheckedGraph, { source, target }: GraphImport): Promise<CheckedGraph | null> {
+  const { abandoned, digest, entityTypes: types } = target.declared;
   const { ofExport } = graph;
   if (ofExport?.schema === undefined || ofExport.schema !== digest) return null;
-  const associationNames = await askForAssociationNames(client, types);
+  const associationNames = await askForAssociationNames(target.clients[0], types);
   const dropped = new Set(
     ofExport.undeclared?.filter((type) => typeof type === 'string' && !associationNames.has(type)),
   );
-  const places = new Places({ abandoned, types, associationNames, dropped });
+  const places = source.temporary.use(new Places({ abandoned, types, associationNames, dropped }));
   const leftOut = { entities: 0, associations: 0 };
   const records = async function* (): AsyncGenerator<readonly ImportRecord[]> {
     for await (const some of graph.records()) yield some.map((record) => places.checked(record));
   };
-  try {
-    for await (const some of graph.records()) places.note(some);
-    for await (const some of graph.records())
-      for (const record of some)
-        if (places.checked(record) !== record) leftOut[record?.kind === 'node' ? 'entities' : 'associations'] += 1;
-  } catch (error) {
-    places.close();
-    throw error;
-  }
+  for await (const some of graph.records()) places.note(some);
+  for await (const some of graph.records())
+    for (const record of some)
+      if (places.checked(record) !== record) leftOut[record?.kind === 'node' ? 'entities' : 'associations'] += 1;
   const { associations, entities } = graph.found;
   return {
     ...graph,
@@ -43,7 +35,6 @@ export async function asCopy(
     ofExport: places.contentOf(ofExport),
     progress: { ...graph.progress, total: graph.progress.total - leftOut.entities - leftOut.associations },
     records,
-    close: () => [places, graph].forEach((each) => each.close()),
   };
 }
 
@@ -100,7 +91,7 @@ class Places {
     };
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#newest.close();
   }
 

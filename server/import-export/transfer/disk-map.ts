@@ -65,6 +65,10 @@ export class DiskMap {
     this.#database.close();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   /** Closes the map and deletes its file. */
   remove(): void {
     this.close();

@@ -50,21 +50,17 @@ export async function checkExportFits(
   ]);
   if (used.size === 0 && areTypesKnown) return;
 
-  const misfits = new DiskMap('');
-  try {
-    const isOwn = content.cluster === target.cluster;
-    for await (const entities of inRequests(entitiesOf(graph))) {
-      const found = await misfitsAmong(entities, { client, types, used, isOwn });
-      for (const misfit of found) if (!skipsErrors || misfit.isDouble === true) refuse(misfit);
-      misfits.atomically(() => {
-        for (const misfit of found) misfits.set(misfit.name, JSON.stringify(misfit));
-      });
-    }
-    const needed = skipsErrors ? await neededMisfit(graph, { declared, associationNames, misfits }) : null;
-    if (needed !== null) refuse(needed);
-  } finally {
-    misfits.close();
+  using misfits = new DiskMap('');
+  const isOwn = content.cluster === target.cluster;
+  for await (const entities of inRequests(entitiesOf(graph))) {
+    const found = await misfitsAmong(entities, { client, types, used, isOwn });
+    for (const misfit of found) if (!skipsErrors || misfit.isDouble === true) refuse(misfit);
+    misfits.atomically(() => {
+      for (const misfit of found) misfits.set(misfit.name, JSON.stringify(misfit));
+    });
   }
+  const needed = skipsErrors ? await neededMisfit(graph, { declared, associationNames, misfits }) : null;
+  if (needed !== null) refuse(needed);
 }
 
 /** The name of a type, or of one of its properties, and the former one. */
@@ -195,7 +191,7 @@ async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schem
   );
   if (!singleEnds.values().some((ends) => ends.some(Boolean))) return null;
 
-  const entries = new DiskMap('');
+  using entries = new DiskMap('');
   const secondAmong = (edges: readonly AssociationRecord[]): Misfit | null => {
     for (const { from, type, to, line } of edges)
       for (const [end, single] of singleEnds.get(type)?.entries() ?? []) {
@@ -208,15 +204,11 @@ async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schem
       }
     return null;
   };
-  try {
-    for await (const records of graph.records()) {
-      const second = entries.atomically(() => secondAmong(records.filter((record) => record?.kind === 'edge')));
-      if (second !== null) return second;
-    }
-    return null;
-  } finally {
-    entries.close();
+  for await (const records of graph.records()) {
+    const second = entries.atomically(() => secondAmong(records.filter((record) => record?.kind === 'edge')));
+    if (second !== null) return second;
   }
+  return null;
 }
 
 /** The first misfit to which a required association leads from an entity that would be created. */

@@ -63,7 +63,6 @@ export async function checkForeignGraph(
       for await (const some of readAgain())
         yield some.flatMap((each) => (each?.kind === 'node' ? split(each).associations : []));
     },
-    close: () => survey.close(),
   };
 }
 
@@ -140,16 +139,12 @@ async function surveyOf(
     values: graph.values,
     onUnread: (record) => unread.add(record),
   });
-  try {
-    for await (const records of graph.records) survey.add(records);
-    survey.finish();
-    checkContent(survey, graph.values, options, kinds);
-    for (const refusal of graph.values.refusals) unread.add(refusal);
-    return { graph, survey };
-  } catch (error) {
-    survey.close();
-    throw error;
-  }
+  source.temporary.use(survey);
+  for await (const records of graph.records) survey.add(records);
+  survey.finish();
+  checkContent(survey, graph.values, options, kinds);
+  for (const refusal of graph.values.refusals) unread.add(refusal);
+  return { graph, survey };
 }
 
 /** The file is a graph that `export` wrote. */

@@ -37,7 +37,7 @@ interface Checking {
 
 /** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
 export async function checkForeignKeys(graph: CheckedGraph, { client, file, known }: Checking): Promise<void> {
-  const inFile = new DiskMap('');
+  using inFile = new DiskMap('');
   /** The entities come before the associations. */
   const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
     for await (const records of graph.records()) {
@@ -53,17 +53,13 @@ export async function checkForeignKeys(graph: CheckedGraph, { client, file, know
         );
     }
   };
-  try {
-    for await (const some of inRequests(toOthers())) {
-      const names = some.flatMap(({ foreignKey, to }) => (foreignKey?.to ? [{ kind: foreignKey.to, name: to }] : []));
-      const missing = some[(await known.lookUp(client, names)).indexOf(null)];
-      if (missing === undefined) continue;
-      throw new UsageError(
-        `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
-      );
-    }
-  } finally {
-    inFile.close();
+  for await (const some of inRequests(toOthers())) {
+    const names = some.flatMap(({ foreignKey, to }) => (foreignKey?.to ? [{ kind: foreignKey.to, name: to }] : []));
+    const missing = some[(await known.lookUp(client, names)).indexOf(null)];
+    if (missing === undefined) continue;
+    throw new UsageError(
+      `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
+    );
   }
 }
 

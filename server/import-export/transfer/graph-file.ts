@@ -110,7 +110,7 @@ function shown(value: unknown): string {
 export async function checkExport(source: ImportSource, options: ImportOptions): Promise<CheckedGraph> {
   const { file, skipErrors = false, onProgress } = options;
   /** For each entity of the file, its line. */
-  const lineOf = new DiskMap('');
+  const lineOf = source.temporary.use(new DiskMap(''));
   const unread = new UnreadLines(options);
   const content: NotedContent = {
     cluster: '',
@@ -141,7 +141,6 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
       }
     }
   } catch (error) {
-    lineOf.close();
     throw inFile(file, error);
   }
   isRight = unread.count === 0;
@@ -165,7 +164,6 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     progress: { stage: 'entities and associations', total: entities + associations },
     records: () => read(),
     separateFiles: () => filesAt(content.fileLines, source, file),
-    close: () => lineOf.close(),
   };
 }
 

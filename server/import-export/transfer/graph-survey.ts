@@ -6,7 +6,7 @@ import type {
   UnreadRecord,
 } from '#server/import-export/formats/graph-record.ts';
 import type { FileValues } from '#server/import-export/formats/file-values.ts';
-import { type Habits } from '#server/import-export/formats/column.ts';
+import { noHabits } from '#server/import-export/formats/column.ts';
 import { SumRows } from '#server/import-export/formats/sum-rows.ts';
 import { type ImportKinds } from './declared-types.ts';
 import { keyWithoutSpaces } from './find/entity-names.ts';
@@ -29,7 +29,6 @@ interface SurveyOptions {
 
 const recordsShown = 5;
 const latestMax = 2 ** 16;
-const noHabits: Habits = { missingWords: new Set(), hasEscapes: false };
 
 /** Reads all records of a file before the first is sent. Counts them, and finds those that must not be sent, such as repeated edges. */
 export class GraphSurvey {
@@ -139,9 +138,9 @@ export class GraphSurvey {
     return this.#options.isOneType && keyWithoutSpaces(from) === keyWithoutSpaces(to);
   }
 
-  close(): void {
-    this.#entities.close();
-    this.#edges.close();
+  [Symbol.dispose](): void {
+    this.#entities[Symbol.dispose]();
+    this.#edges[Symbol.dispose]();
   }
 }
 

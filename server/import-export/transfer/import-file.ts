@@ -37,28 +37,25 @@ const dryRunTimeouts = { timeoutMs: 3_000, patienceMs: 1_000 };
 
 /** Recognises the format of a file, and imports it. The file is read twice, first to check all of it: memory does not grow with it. */
 export async function importFile(options: FileImportOptions): Promise<ImportSummary> {
-  const source = await openSource(options.file);
+  using temporary = new DisposableStack();
+  const source = await openSource(options.file, temporary);
+  const format = await formatOf(source, options);
+  const startedAt = performance.now();
+  const target = await openTarget(options.urls);
+  const kinds =
+    format === 'jsonl'
+      ? null
+      : { ...kindsOf(target.declared, options), setsCreatedAt: target.declared.maySetCreatedAt };
+  const notes = openNotes(source.notes);
   try {
-    const format = await formatOf(source, options);
-    const startedAt = performance.now();
-    const target = await openTarget(options.urls);
-    const kinds =
-      format === 'jsonl'
-        ? null
-        : { ...kindsOf(target.declared, options), setsCreatedAt: target.declared.maySetCreatedAt };
-    const notes = openNotes(source.notes);
-    try {
-      const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
-      notes.remove();
-      return summary;
-    } catch (error) {
-      // Without saved progress nothing was sent, and nothing is left behind.
-      if (notes.get('progress') === null) notes.remove();
-      else notes.close();
-      throw error;
-    }
-  } finally {
-    source.remove();
+    const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
+    notes.remove();
+    return summary;
+  } catch (error) {
+    // Without saved progress nothing was sent, and nothing is left behind.
+    if (notes.get('progress') === null) notes.remove();
+    else notes.close();
+    throw error;
   }
 }
 
@@ -66,45 +63,40 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   const { source, options, target, kinds } = of;
   let graph = await check(source, options, kinds);
   const [client] = target.clients;
-  const known = new EntityNames(target.marks);
-  try {
-    const copy = await asCopy(graph, target);
-    // Only operators get the digest.
-    const allowsSharedEmails = kinds === null && target.declared.digest !== null;
-    graph = copy ?? graph;
-    options.onNotice?.(`${options.file}: ${graph.found.format}`);
-    for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
-    if (graph.hasCreatedAt && !target.declared.maySetCreatedAt)
-      options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
-    if (kinds !== null) await findKeyless(graph, target.declared.entityTypes, { client, kinds, known });
-    if (kinds !== null && options.skipErrors !== true) {
-      const checking = { client, file: options.file, known };
-      if (graph.foreignKeys.length > 0) await checkForeignKeys(graph, checking);
-      await checkRequired(graph, kinds.from, checking);
-    }
-    const jobType = await jobTypeIn(graph, client);
-    const skipsErrors = options.skipErrors === true;
-    const checkFit = async () => (graph.ofExport === null ? undefined : checkExportFits(graph, graph.ofExport, of));
-    const sender = new GraphSender(
-      graph,
-      { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
-      (sending, { begun, files }) =>
-        kinds === null
-          ? new CopiedEntities(sending, { notes: of.notes, begun, files, checkFit, skipsErrors, jobType })
-          : new NamedEntities(kinds, sending, known),
-    );
-    await sender.send().catch((error: unknown) => {
-      if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
-      throw error;
-    });
-    const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
-    await untilMaterialized(client, sender.commitIndex);
-    const materializedSeconds = (performance.now() - startedAt) / 1000;
-    return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
-  } finally {
-    known.close();
-    graph.close();
+  using known = new EntityNames(target.marks);
+  const copy = await asCopy(graph, of);
+  // Only operators get the digest.
+  const allowsSharedEmails = kinds === null && target.declared.digest !== null;
+  graph = copy ?? graph;
+  options.onNotice?.(`${options.file}: ${graph.found.format}`);
+  for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
+  if (graph.hasCreatedAt && !target.declared.maySetCreatedAt)
+    options.onNotice?.('Attention: new entities get the time of the import: only operators may set createdAt.');
+  if (kinds !== null) await findKeyless(graph, target.declared.entityTypes, { client, kinds, known });
+  if (kinds !== null && options.skipErrors !== true) {
+    const checking = { client, file: options.file, known };
+    if (graph.foreignKeys.length > 0) await checkForeignKeys(graph, checking);
+    await checkRequired(graph, kinds.from, checking);
   }
+  const jobType = await jobTypeIn(graph, client);
+  const skipsErrors = options.skipErrors === true;
+  const checkFit = async () => (graph.ofExport === null ? undefined : checkExportFits(graph, graph.ofExport, of));
+  const sender = new GraphSender(
+    graph,
+    { ...of, target: { ...target, isCopy: copy !== null, allowsSharedEmails } },
+    (sending, { begun, files }) =>
+      kinds === null
+        ? new CopiedEntities(sending, { notes: of.notes, begun, files, checkFit, skipsErrors, jobType })
+        : new NamedEntities(kinds, sending, known),
+  );
+  await sender.send().catch((error: unknown) => {
+    if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
+    throw error;
+  });
+  const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
+  await untilMaterialized(client, sender.commitIndex);
+  const materializedSeconds = (performance.now() - startedAt) / 1000;
+  return summaryOf(graph.found, sender, { isExport: kinds === null, acknowledgedSeconds, materializedSeconds });
 }
 
 /** The type of the jobs in the file. Null if it has none. An app may have a type `Job` of its own. */
@@ -161,15 +153,11 @@ function summaryOf(
 }
 
 export async function tryImport(options: FileImportOptions): Promise<DryRun> {
-  const source = await openSource(options.file);
-  try {
-    const format = await formatOf(source, options);
-    const graph = await check(source, options, format === 'jsonl' ? null : await kindsToTry(options));
-    graph.close();
-    return graph.found;
-  } finally {
-    source.remove();
-  }
+  using temporary = new DisposableStack();
+  const source = await openSource(options.file, temporary);
+  const format = await formatOf(source, options);
+  const graph = await check(source, options, format === 'jsonl' ? null : await kindsToTry(options));
+  return graph.found;
 }
 
 /** Without a cluster that answers, a table is read like one of people. */

@@ -90,8 +90,6 @@ export interface SentGraph {
 
 export interface CheckedGraph extends SentGraph {
   readonly found: DryRun;
-  /** Removes what the first reading has noted in temporary files. */
-  readonly close: () => void;
 }
 
 /** A line of an export. `data` is in base64. The parts of a file are in a row, and count from 0. */

@@ -9,9 +9,10 @@ import { openSource, type ImportSource } from './import-source.ts';
 test('a file is read where it is, and its notes lie beside it', async () => {
   const file = join(testFolder(), 'graph.jsonl');
   writeFileSync(file, 'graph');
-  const { path, notes, remove } = await openSource(file);
+  const temporary = new DisposableStack();
+  const { path, notes } = await openSource(file, temporary);
   expect({ path, notes }).toEqual({ path: file, notes: `${file}.progress` });
-  remove();
+  temporary.dispose();
   expect(existsSync(file)).toBe(true);
 });
 
@@ -22,21 +23,23 @@ describeOn('Unix', 'an import from a named pipe', () => {
     const openPipe = async (): Promise<ImportSource> => {
       const writer = spawn('bash', ['-c', 'echo graph > "$0"', pipe], { stdio: 'ignore' });
       onTestFinished(() => void writer.kill());
-      return openSource(pipe);
+      return openSource(pipe, new DisposableStack());
     };
-    const { path, notes, remove } = await openPipe();
+    const { path, notes, temporary } = await openPipe();
     for (const _ of [1, 2]) expect(readFileSync(path, 'utf8')).toBe('graph\n');
     writeFileSync(notes, 'so far');
-    remove();
+    temporary.dispose();
     expect(existsSync(path)).toBe(false);
     const again = await openPipe();
     expect(readFileSync(again.notes, 'utf8')).toBe('so far');
     rmSync(notes);
-    again.remove();
+    again.temporary.dispose();
     expect([path, notes, again.path].filter((each) => existsSync(each))).toEqual([]);
   });
 });
 
 test('a file that is not there is named', async () => {
-  await expect(openSource(join(testFolder(), 'missing'))).rejects.toThrow(/missing cannot be read: ENOENT/);
+  await expect(openSource(join(testFolder(), 'missing'), new DisposableStack())).rejects.toThrow(
+    /missing cannot be read: ENOENT/,
+  );
 });

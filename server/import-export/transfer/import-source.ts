@@ -37,17 +37,17 @@ export type ImportSource = Awaited<ReturnType<typeof openSource>>;
 /**
  * Uses the file itself, with the notes next to it. Data from a pipe (`-`: the standard input) is first copied to a temporary file. If the
  * folder of the file is not writable, the notes are in a folder of the user for temporary files. They are named after the content, so that an
- * import that is started again finds them.
+ * import that is started again finds them. The end of `temporary` removes the copy. The notes of an unfinished import stay.
  */
-export async function openSource(file: string) {
-  const { path, isCopy, remove: removeCopy } = await asFile(file);
-  let remove = removeCopy;
+export async function openSource(file: string, temporary: DisposableStack) {
+  const { path, isCopy, remove } = await asFile(file);
+  temporary.defer(remove);
   try {
     const { digest, bytes } = await digestOf(path);
     const isBeside = !isCopy && (await isWritable(dirname(path)));
     const folder = isBeside ? dirname(path) : await ownFolder();
     const beside = isBeside ? file : join(folder, digest);
-    if (!isBeside) remove = withEmptyFolder(remove, folder);
+    if (!isBeside) temporary.defer(() => removeIfEmpty(folder));
     return {
       path,
       bytes,
@@ -56,11 +56,10 @@ export async function openSource(file: string) {
       /** Where the import notes its progress. */
       notes: `${beside}.progress`,
       leftOut: `${beside}.left-out`,
-      /** Removes the copy of data from a pipe. The notes of an unfinished import stay. */
-      remove,
+      /** Holds what the readings of the file note on disk, until the import ends. */
+      temporary,
     };
   } catch (error) {
-    remove();
     throw unreadable(file, error);
   }
 }
@@ -88,16 +87,12 @@ function unreadable(file: string, error: unknown): UsageError {
   return new UsageError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
 }
 
-/** Also removes the folder of the notes, unless it holds those of an unfinished import. */
-function withEmptyFolder(remove: () => void, folder: string): () => void {
-  return () => {
-    remove();
-    try {
-      rmdirSync(folder);
-    } catch {
-      // It is not empty.
-    }
-  };
+function removeIfEmpty(folder: string): void {
+  try {
+    rmdirSync(folder);
+  } catch {
+    // It holds the notes of an unfinished import.
+  }
 }
 
 async function digestOf(path: string): Promise<{ readonly digest: string; readonly bytes: number }> {

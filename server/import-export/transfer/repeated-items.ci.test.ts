@@ -6,7 +6,7 @@ import { RepeatedItems } from './repeated-items.ts';
 
 function newItems(): RepeatedItems {
   const items = new RepeatedItems();
-  onTestFinished(() => items.close());
+  onTestFinished(() => items[Symbol.dispose]());
   return items;
 }
 

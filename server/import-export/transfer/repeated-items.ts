@@ -30,15 +30,14 @@ export class RepeatedItems {
     return this.#find.get(number) !== undefined;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#database.close();
   }
 }
 
 function newDatabase(): DatabaseSync {
   const database = new DatabaseSync('');
-  // Nothing is rolled back, so there is no journal.
-  database.exec(`pragma journal_mode = off; begin; create table item (text text, number integer);
+  database.exec(`begin; create table item (text text, number integer);
     create table repeated (number integer primary key)`);
   return database;
 }

@@ -43,13 +43,12 @@ type Found = Awaited<ReturnType<typeof findPresent>>;
 
 /** Writes the entities of a file that the graph lacks, and gives the others the values of the file. */
 export async function seedGraph(options: SeedOptions): Promise<SeedSummary> {
-  const source = await openSource(options.file);
+  using temporary = new DisposableStack();
+  const source = await openSource(options.file, temporary);
   try {
     return await writeSeed(source, options);
   } catch (error) {
     throw error instanceof SeedError ? new UsageError(error.message) : error;
-  } finally {
-    source.remove();
   }
 }
 
@@ -103,7 +102,7 @@ async function send(records: SeedRecords, of: Omit<GraphImport, 'notes'>): Promi
   const waitingTypes = new Set<string>();
   for (let refusal: unknown; ;) {
     // A second run finds what the first has written, so the progress is not kept.
-    const notes = new DiskMap('');
+    using notes = new DiskMap('');
     try {
       const graph = unwrittenGraph(records, state.written, waitingTypes);
       const sender = new GraphSender(graph, { ...of, notes }, (sending) => new SeededEntities(sending, state));
@@ -114,8 +113,6 @@ async function send(records: SeedRecords, of: Omit<GraphImport, 'notes'>): Promi
       refusal = error.cause;
       if (error.types.every((type) => waitingTypes.has(type))) throw refusal;
       for (const type of error.types) waitingTypes.add(type);
-    } finally {
-      notes.close();
     }
   }
 }

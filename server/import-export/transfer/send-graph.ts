@@ -99,12 +99,12 @@ export class GraphSender {
       onLeftOut: (record, cause) => this.#leaveOut(record, cause),
       onSent: (lines, answer) => this.#count(lines, answer),
     });
-    const ordered = hiding && (await inGroups(graph, { hiding, keys: writer, sending }));
+    using temporary = new DisposableStack();
+    const ordered = hiding && (await inGroups(graph, { hiding, keys: writer, sending, temporary }));
     try {
       const grouped = ordered ? await this.#sendGroups(sender, ordered.staged, hiding.isOldestFirst) : 0;
       await this.#sendSteps(sender, ordered?.rest ?? graph.records(), grouped);
     } finally {
-      ordered?.staged.close();
       // After a failure, too, the batches in flight are awaited and the progress is noted.
       await this.#noted;
     }

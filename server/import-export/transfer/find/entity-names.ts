@@ -60,7 +60,7 @@ export class EntityNames {
     if (kind.isKeyless) this.#keyless.set(`${kind.type} ${keyWithoutSpaces(name)}`, id ?? '');
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#keyless.close();
   }
 }

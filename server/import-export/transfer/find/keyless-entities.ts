@@ -32,21 +32,18 @@ export async function findKeyless(
   const named = [kinds.from, kinds.to, ...graph.foreignKeys.flatMap((field) => kinds.foreignKeys.get(field)?.to ?? [])];
   const keyless = new Map(named.filter(({ isKeyless }) => isKeyless).map((kind) => [kind.type, kind]));
   if (keyless.size === 0) return;
+  using temporary = new DisposableStack();
   let candidates: Candidates | undefined;
-  try {
-    for (const type of seedTypesOf(types).values()) {
-      const kind = keyless.get(type.type);
-      if (kind === undefined) continue;
-      for await (const page of storedEntities(client, type, known.marks))
-        for (const stored of page) {
-          noteNames(known, kind, stored);
-          if (type.type === kinds.from.type) (candidates ??= new Candidates(type)).add(stored);
-        }
-    }
-    if (candidates !== undefined) await matchRows(graph, candidates, finding);
-  } finally {
-    candidates?.close();
+  for (const type of seedTypesOf(types).values()) {
+    const kind = keyless.get(type.type);
+    if (kind === undefined) continue;
+    for await (const page of storedEntities(client, type, known.marks))
+      for (const stored of page) {
+        noteNames(known, kind, stored);
+        if (type.type === kinds.from.type) (candidates ??= temporary.use(new Candidates(type))).add(stored);
+      }
   }
+  if (candidates !== undefined) await matchRows(graph, candidates, finding);
 }
 
 /** A file names an entity by the `id` of an earlier import, or else by its own. Of several, it means the newest. */
@@ -139,7 +136,7 @@ class Candidates {
     return { id: identities.length === 0 ? this.#take(this.#listOf(values, time)) : null, isByMark: false };
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#ids.close();
   }
 

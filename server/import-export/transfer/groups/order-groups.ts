@@ -24,6 +24,8 @@ interface Ordering {
   readonly hiding: HidingPaths;
   readonly keys: EntityKeys;
   readonly sending: Sending;
+  /** Gets the staged graph. */
+  readonly temporary: DisposableStack;
 }
 
 /** Throws UsageError if a group does not fit into a commit. */
@@ -41,10 +43,10 @@ export class GroupTooLarge extends UsageError {}
 
 async function order(
   graph: SentGraph,
-  { hiding, keys, sending }: Ordering,
+  { hiding, keys, sending, temporary }: Ordering,
   { keepsRowsWhole }: { readonly keepsRowsWhole: boolean },
 ): Promise<OrderedGraph> {
-  const staged = new StagedGraph(keys);
+  const staged = temporary.use(new StagedGraph(keys));
   const isStaged = (record: ImportRecord): boolean =>
     record?.kind === 'edge'
       ? hiding.hides(record.type) ||
@@ -56,32 +58,27 @@ async function order(
     for (const association of staged.unplaced()) yield [association];
     if (hasOthers) for await (const some of graph.records()) yield some.filter((record) => !isStaged(record));
   }
-  try {
-    for await (const some of graph.records())
-      for (const record of some) {
-        if (!isStaged(record)) hasOthers ||= record !== null;
-        else if (record?.kind === 'node') staged.addEntity(record);
-        else if (record?.kind === 'edge')
-          staged.addAssociation(
-            hiding.hides(record.type) ? { ...record, isEntry: false } : record,
-            hiding.storedName(record.type),
-          );
-      }
-    const operationsMax = operationsPerBatch(keepsRowsWhole ? sending.target : {});
-    const needs = new StagedNeeds(staged, hiding, { areAllNew: graph.ofExport !== null });
-    for (const members of needs.inOrder()) {
-      const group = staged.place(members, [...new Set(members.flatMap((key) => needs.of(key)))]);
-      const { operations, content } = sizeOf(group);
-      if (operations > operationsMax || (operations > 1 && Buffer.byteLength(JSON.stringify(content)) > groupBytesMax))
-        throw new GroupTooLarge(
-          `${sending.file}, line ${group.entities[0]?.line}: for the rules to hold, ${content.length} entities and associations must be written at once, which is too much for a commit. ${adviceOnExposure}`,
+  for await (const some of graph.records())
+    for (const record of some) {
+      if (!isStaged(record)) hasOthers ||= record !== null;
+      else if (record?.kind === 'node') staged.addEntity(record);
+      else if (record?.kind === 'edge')
+        staged.addAssociation(
+          hiding.hides(record.type) ? { ...record, isEntry: false } : record,
+          hiding.storedName(record.type),
         );
     }
-    return { staged, rest: rest() };
-  } catch (error) {
-    staged.close();
-    throw error;
+  const operationsMax = operationsPerBatch(keepsRowsWhole ? sending.target : {});
+  const needs = new StagedNeeds(staged, hiding, { areAllNew: graph.ofExport !== null });
+  for (const members of needs.inOrder()) {
+    const group = staged.place(members, [...new Set(members.flatMap((key) => needs.of(key)))]);
+    const { operations, content } = sizeOf(group);
+    if (operations > operationsMax || (operations > 1 && Buffer.byteLength(JSON.stringify(content)) > groupBytesMax))
+      throw new GroupTooLarge(
+        `${sending.file}, line ${group.entities[0]?.line}: for the rules to hold, ${content.length} entities and associations must be written at once, which is too much for a commit. ${adviceOnExposure}`,
+      );
   }
+  return { staged, rest: rest() };
 }
 
 /** Follows the hiding paths through a file. */

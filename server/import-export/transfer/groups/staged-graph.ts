@@ -24,7 +24,7 @@ export class StagedGraph {
 
   constructor(keys: EntityKeys) {
     this.#keys = keys;
-    this.#database.exec(`pragma journal_mode = off; ${tables} begin`);
+    this.#database.exec(`${tables} begin`);
   }
 
   /** A later record of the same entity replaces the values that it has. */
@@ -111,7 +111,7 @@ export class StagedGraph {
       yield JSON.parse(String(record)) as AssociationRecord;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#database.close();
   }
 
@@ -132,9 +132,7 @@ export class StagedGraph {
   }
 
   #prepared(sql: string): StatementSync {
-    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
-    this.#statements.set(sql, statement);
-    return statement;
+    return this.#statements.getOrInsertComputed(sql, () => this.#database.prepare(sql));
   }
 }
 
