@@ -5,7 +5,7 @@ import { graphOf, linesOf, recordsOf } from './testing/records-of.ts';
 
 async function doubtsOf(text: string): Promise<string> {
   const found = await recordsOf(() => linesOf(text));
-  return found === 'lines of export' ? found : found.doubts.join('\n');
+  return found.doubts.join('\n');
 }
 
 type Case = readonly [name: string, text: string, graph: readonly string[], warned?: RegExp];

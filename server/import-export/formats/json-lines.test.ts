@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { isLineOfExport } from './json-lines.ts';
 import type { FormatOptions } from './format-options.ts';
 import { graphOf as graphOfText, recordsOf as read } from './testing/records-of.ts';
 
@@ -8,7 +9,7 @@ async function* linesOf(values: readonly unknown[]): AsyncGenerator<readonly str
 
 async function recordsOf(values: readonly unknown[], options: FormatOptions = {}): Promise<readonly unknown[]> {
   const found = await read(() => linesOf(values), options);
-  return found === 'lines of export' ? [found] : found.records.map(({ line: _line, ...record }) => record);
+  return found.records.map(({ line: _line, ...record }) => record);
 }
 
 test('objects of edges and nodes are read like the rows of tables with the same titles', async () => {
@@ -91,9 +92,10 @@ test('options that a format cannot follow are refused', async () => {
   await expect(recordsOf(['<graphml></graphml>'], { id: 'name' })).rejects.toThrow(/leave out --id/);
 });
 
-test('lines of an export, also damaged ones, are left to the import of exports', async () => {
-  for (const line of [{ kind: 'graph', version: 1 }, { kind: 'entity', id: '1' }, '{"kind":"gra'])
-    expect(await recordsOf([line])).toEqual(['lines of export']);
+test('lines of an export, also damaged ones, are left to the import of exports', () => {
+  for (const line of ['{"kind":"graph","version":1}', '{"kind":"entity","id":"1"}', '{"kind":"gra'])
+    expect(isLineOfExport(line)).toBe(true);
+  for (const line of ['{"kind":"cat","id":"1"}', '{', '1 2']) expect(isLineOfExport(line)).toBe(false);
 });
 
 test('edges that name their ends by position are refused, wherever the nodes stand', async () => {

@@ -13,17 +13,24 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 const kindsOfExport: ReadonlySet<unknown> = new Set(['graph', 'entity', 'association', 'end']);
 
-/** Whether the line is of another program than `export`. Throws FormatError for an object that holds a whole graph. */
-export function isOtherJsonLine(line: string): boolean {
+/** Whether a file that begins with this line is one of `export`. A damaged line counts too, but not a brace that stands alone. */
+export function isLineOfExport(line: string): boolean {
   const found = objectIn(line);
-  if (found === null || kindsOfExport.has(found['kind'])) return false;
+  return found === null ? /^\{../s.test(line) : kindsOfExport.has(found['kind']);
+}
+
+/** Throws FormatError if the first line of a file shows JSON that has no object on each line. */
+export function refuseOtherJson(line: string): void {
+  const wanted = (command: string): string =>
+    `one object a line is wanted, which \`${command}\` writes; a seed needs --format seed`;
+  if (line.startsWith('[')) throw new FormatError(`a list of JSON: ${wanted('jq -c .[] FILE')}`);
+  const found = objectIn(line);
+  if (found === null) throw new FormatError(`JSON over several lines: ${wanted('jq -c . FILE')}`);
   const isRow = (item: unknown): boolean => isObject(plainValue(item)) && statedTimeMs(item) === null;
   const lists = Object.keys(found).filter((name) => isRow((found[name] as readonly unknown[] | null)?.[0]));
-  if (lists.length > 0 && !isOfNeo4j(found))
-    throw new FormatError(
-      `one JSON object holds everything: one object a line is wanted, which \`jq -c '${lists.map((name) => `.${/^\w+$/.test(name) ? name : JSON.stringify(name)}[]`).join(', ')}' FILE\` writes; a seed needs --format seed`,
-    );
-  return true;
+  if (lists.length === 0 || isOfNeo4j(found)) return;
+  const paths = lists.map((name) => `.${/^\w+$/.test(name) ? name : JSON.stringify(name)}[]`);
+  throw new FormatError(`one JSON object holds everything: ${wanted(`jq -c '${paths.join(', ')}' FILE`)}`);
 }
 
 function objectIn(text: string): JsonObject | null {

@@ -296,7 +296,7 @@ test('a column whose first thousand cells are numbers may hold a text later', as
 test('a header that nobody can tell from names is pointed out', async () => {
   const describe = async (text: string, columns?: readonly string[]): Promise<string> => {
     const graph = await recogniseGraph(linesOf(text), columns === undefined ? {} : { columns });
-    return graph === 'lines of export' ? graph : graph.description;
+    return graph.description;
   };
   expect(await describe('Kunde;Kontakt\nAda;Bob\n')).toBe(
     'edges separated by semicolons; columns: from, to; line 1 counts as an edge: if it names the columns, add --from "Kunde" --to "Kontakt"',

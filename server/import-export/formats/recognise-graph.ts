@@ -2,7 +2,7 @@ import { type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { FileValues } from './file-values.ts';
 import { FormatError } from './format-error.ts';
-import { isOtherJsonLine, readJsonLines } from './json-lines.ts';
+import { readJsonLines, refuseOtherJson } from './json-lines.ts';
 import { refuseOtherText } from './other-forms.ts';
 import { readTable, formOf } from './table-form.ts';
 import { readXmlGraph } from './xml-graph.ts';
@@ -14,8 +14,6 @@ export interface RecognisedGraph {
   readonly header: string | null;
   readonly records: AsyncIterable<readonly PlainRecord[]>;
   readonly values: FileValues;
-  /** Ends the reading of the file, if not all records are wanted. */
-  readonly close: () => Promise<void>;
 }
 
 const sampleLinesMax = 1_000;
@@ -46,11 +44,11 @@ async function beginningOf(lines: AsyncIterable<readonly string[]>) {
   return { sample: read.flat().slice(0, sampleLinesMax), lines: all(), close };
 }
 
-/** Recognises the format of a graph file. `lines of export`: lines of JSON, as `export` writes them. Throws FormatError. */
+/** Recognises the format of a graph that another program wrote. Throws FormatError. */
 export async function recogniseGraph(
   lines: AsyncIterable<readonly string[]>,
   options: FormatOptions,
-): Promise<RecognisedGraph | 'lines of export'> {
+): Promise<RecognisedGraph> {
   const beginning = await beginningOf(lines);
   try {
     return recogniseBeginning(beginning, options);
@@ -60,16 +58,12 @@ export async function recogniseGraph(
   }
 }
 
-function recogniseBeginning(
-  { sample, lines: all, close }: Beginning,
-  options: FormatOptions,
-): RecognisedGraph | 'lines of export' {
+function recogniseBeginning({ sample, lines: all }: Beginning, options: FormatOptions): RecognisedGraph {
   const first = sample.find((line) => line.trim() !== '')?.trim() ?? '';
   const values = options.values ?? new FileValues();
-  const both = { holds: 'both', header: null, values, close } as const;
+  const both = { holds: 'both', header: null, values } as const;
   if (/^[[{]/.test(first)) {
-    refuseOtherJson(sample, first);
-    if (!isOtherJsonLine(first)) return 'lines of export';
+    refuseOtherJson(first);
     if (options.columns !== undefined)
       throw new FormatError('JSON lines name their fields: leave out --columns, and use --from and --to, or --id');
     return { ...both, description: 'JSON lines', records: readJsonLines(all, options, values) };
@@ -79,7 +73,7 @@ function recogniseBeginning(
     const form = formOf(sample, options, values);
     const { description, holds, header } = form;
     const records = readTable(all, form, { values, keepsText: options.keepsText ?? false });
-    return { description, holds, header, records, values, close };
+    return { description, holds, header, records, values };
   }
   const [, root = ''] =
     /<(?:\w+:)?([A-Za-z]+)[\s>]/.exec(sample.join('\n').replaceAll(/<!--.*?-->|<[?!][^>]*>/gs, '')) ?? [];
@@ -92,19 +86,4 @@ function recogniseBeginning(
 /** An element, a comment or a declaration. `<ada@example.org>` is none. */
 function isXml(first: string): boolean {
   return /^<(?:[?!]|[\w:.-]+(?:[\s/>]|$))/.test(first);
-}
-
-function refuseOtherJson(sample: readonly string[], first: string): void {
-  if (first.startsWith('['))
-    throw new FormatError(
-      'a list of JSON: one object a line is wanted, which `jq -c .[] FILE` writes; a seed needs --format seed',
-    );
-  try {
-    JSON.parse(first);
-  } catch {
-    if (sample.some((line) => line.startsWith('}')) && first.length < 3)
-      throw new FormatError(
-        'JSON over several lines: one object a line is wanted, which `jq -c . FILE` writes; a seed needs --format seed',
-      );
-  }
 }

@@ -147,15 +147,8 @@ async function surveyOf(
   return { graph, survey };
 }
 
-/** The file is a graph that `export` wrote. */
-export class ExportFound extends FormatError {
-  constructor() {
-    super('it holds lines of JSON: import it with --format jsonl');
-  }
-}
-
-/** Recognises the format of a file by its first lines. Throws FormatError, TextFileError, and ExportFound for a file of `export`. */
-export async function recogniseForeign(
+/** Recognises the format of a file by its first lines. Throws FormatError and TextFileError. */
+function recogniseForeign(
   source: ImportSource,
   options: EdgeImportOptions,
   of: {
@@ -166,7 +159,7 @@ export async function recogniseForeign(
 ): Promise<RecognisedGraph> {
   const { file, edge, skipErrors = false } = options;
   const { kinds, onProgress, values } = of;
-  const graph = await recogniseGraph(linesOfSource(source, file, onProgress), {
+  return recogniseGraph(linesOfSource(source, file, onProgress), {
     ...options,
     values,
     key: kinds.association === null ? kinds.from.key : undefined,
@@ -182,8 +175,6 @@ export async function recogniseForeign(
     endTitles: edge === undefined ? undefined : { from: titlesOfKey(kinds.from), to: titlesOfKey(kinds.to) },
     joinsTypes: edge !== undefined && (kinds === friends || kinds.from !== kinds.to),
   });
-  if (graph === 'lines of export') throw new ExportFound();
-  return graph;
 }
 
 async function* recordsToSend(

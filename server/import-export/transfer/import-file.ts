@@ -1,15 +1,22 @@
 import { builtInName } from '#server/declarations/later-files.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { connectCommand } from '#server/client/command-token.ts';
-import { FormatError } from '#server/import-export/formats/format-error.ts';
+import { isLineOfExport, refuseOtherJson } from '#server/import-export/formats/json-lines.ts';
 import { askForDeclared } from '#server/import-export/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { CheckedGraph, DryRun } from './import-records.ts';
 import { untilMaterialized } from './wait-for-cluster.ts';
-import { openNotes, openSource, inFile, type EdgeImportOptions, type ImportSource } from './import-source.ts';
+import {
+  linesOfSource,
+  openNotes,
+  openSource,
+  inFile,
+  type EdgeImportOptions,
+  type ImportSource,
+} from './import-source.ts';
 import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
-import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
+import { checkForeignGraph } from './foreign-graph.ts';
 import { checkForeignKeys, checkRequired } from './foreign-keys.ts';
 import { openTarget, type GraphImport } from './import-batches.ts';
 import { asCopy } from './abandoned-data.ts';
@@ -185,7 +192,9 @@ function check(source: ImportSource, options: EdgeImportOptions, kinds: ImportKi
 /** Throws UsageError if the file cannot be read, or if the options do not fit it. */
 async function formatOf(source: ImportSource, options: FileImportOptions): Promise<FileFormat> {
   const { file, format, type, edge, from, to, id, columns } = options;
-  const found = await recognisedFormat(source, options);
+  const found = await formatByFirstLine(source, file);
+  if (format === 'edges' && found !== format)
+    throw new UsageError(`${file}: it holds lines of JSON: import it with --format jsonl. Nothing was imported.`);
   if (format === 'jsonl' && found !== format)
     throw new UsageError(
       `${file} is no graph that \`export\` wrote: leave out --format, so that the format is recognised. Nothing was imported.`,
@@ -197,14 +206,18 @@ async function formatOf(source: ImportSource, options: FileImportOptions): Promi
   return found;
 }
 
-async function recognisedFormat(source: ImportSource, options: FileImportOptions): Promise<FileFormat> {
+/** It also refuses a seed, before `--type` is missed. */
+async function formatByFirstLine(source: ImportSource, file: string): Promise<FileFormat> {
   try {
-    const graph = await recogniseForeign(source, options, { kinds: friends });
-    await graph.close();
+    for await (const lines of linesOfSource(source, file)) {
+      const first = lines.find((line) => line.trim() !== '')?.trim();
+      if (first === undefined) continue;
+      if (isLineOfExport(first)) return 'jsonl';
+      if (/^[[{]/.test(first)) refuseOtherJson(first);
+      break;
+    }
+    return 'edges';
   } catch (error) {
-    if (error instanceof ExportFound && options.format !== 'edges') return 'jsonl';
-    // The key of the type, which is not known yet, may resolve this error. Otherwise the import reports it.
-    if (!isOfOwnType(options) || !(error instanceof FormatError)) throw inFile(options.file, error);
+    throw inFile(file, error);
   }
-  return 'edges';
 }

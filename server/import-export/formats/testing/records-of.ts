@@ -6,13 +6,11 @@ import { recogniseGraph } from '../recognise-graph.ts';
 export async function recordsOf(
   lines: () => AsyncIterable<readonly string[]>,
   options: FormatOptions = {},
-): Promise<{ readonly records: readonly GraphRecord[]; readonly doubts: readonly string[] } | 'lines of export'> {
+): Promise<{ readonly records: readonly GraphRecord[]; readonly doubts: readonly string[] }> {
   const graph = await recogniseGraph(lines(), options);
-  if (graph === 'lines of export') return graph;
   const { values } = graph;
   for await (const records of graph.records) values.see(records);
   const again = await recogniseGraph(lines(), { ...options, values });
-  if (again === 'lines of export') throw new Error('the second reading found another format');
   const found: GraphRecord[] = [];
   for await (const records of values.readAll(again.records)) found.push(...records);
   return { records: found, doubts: values.doubts };
@@ -38,6 +36,5 @@ function written(record: GraphRecord): string {
 /** The graph of a text as lines: `a b` is an edge from a to b, `a` alone is an entity; time and properties follow. */
 export async function graphOf(text: string, options: FormatOptions = {}): Promise<readonly string[]> {
   const found = await recordsOf(() => linesOf(text), options);
-  if (found === 'lines of export') throw new Error('these are lines of an export');
   return found.records.map(written);
 }
