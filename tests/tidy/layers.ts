@@ -47,7 +47,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
   'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
   'server/import-export/text': { imports: [], packages: ['node:', '@exodus/bytes'] },
-  'server/import-export/formats': { imports: ['schema'], packages: ['sax'] },
+  'server/import-export/formats': { imports: ['schema'], packages: ['papaparse', 'sax'] },
   'server/import-export/seed': {
     imports: ['schema', 'server/client', 'server/import-export/text', 'server/import-export/formats'],
     packages: [],

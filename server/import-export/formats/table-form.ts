@@ -1,3 +1,4 @@
+import Papa from 'papaparse';
 import { type Writing } from './column.ts';
 import { isTime } from './cell-times.ts';
 import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-values.ts';
@@ -131,15 +132,9 @@ function splitByHeader(
 }
 
 function splittingOfHeader(text: string, stated: Separator | undefined, options: FormatOptions) {
-  const tried = stated === undefined ? [',' as const, ...separators] : [stated];
-  const [widest] = tried
-    .map((each) => ({
-      separator: each,
-      header: new RowSplitting({ separator: each, arrow: null }).rows([text])[0] ?? noRow,
-    }))
-    .toSorted((one, other) => cellsOf(other.header).length - cellsOf(one.header).length);
-  if (widest === undefined) return null;
-  const { separator, header } = widest;
+  const { delimiter } = Papa.parse(text, { delimiter: stated ?? '', delimitersToGuess: [',', ...separators] }).meta;
+  const separator = separators.find((each) => each === delimiter) ?? ',';
+  const [header = noRow] = new RowSplitting({ separator, arrow: null }).rows([text]);
   const titles = cellsOf(header);
   if (titles.length < 2 && titles[0] !== (options.id ?? options.key) && options.isKeyOptional !== true) return null;
   const named = orUnread(header, () => columnsNamedBy(titles, options));
@@ -215,7 +210,10 @@ function isWhole(row: Row, width: number): boolean {
   return cells.length === width && (width < 2 || cells.filter((cell) => cell !== '').length > 1);
 }
 
-/** The separator that gives most rows the same number of cells. If several do, the one with the most cells. */
+/**
+ * The separator that gives most rows the same number of cells. If several do, the one with the most cells. Papa Parse finds none for two columns
+ * if a title or a broken line is among the first ten, and names would then be split at their spaces.
+ */
 function separatorOf(lines: readonly string[], arrow: RegExp | null): Separator {
   let best: Separator = 'white space';
   let bestWidth = 1;
