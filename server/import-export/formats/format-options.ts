@@ -1,5 +1,4 @@
 import type { ValueKind } from './column.ts';
-import type { FileValues } from './file-values.ts';
 
 /** The user's description of a file whose form cannot be recognised. Columns are given by name or number, from 1 on. */
 export interface FormatOptions {
@@ -25,6 +24,4 @@ export interface FormatOptions {
   readonly endTitles?: Readonly<Record<'from' | 'to', readonly string[]>> | undefined;
   /** Whether the two ends of an edge are entities of different types. */
   readonly joinsTypes?: boolean | undefined;
-  /** What an earlier reading of the file has shown about its values. */
-  readonly values?: FileValues | undefined;
 }

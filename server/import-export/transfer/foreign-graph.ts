@@ -6,7 +6,7 @@ import { recogniseGraph, type RecognisedGraph } from '#server/import-export/form
 import { GraphSurvey } from './graph-survey.ts';
 import { UnreadLines, type CheckedGraph, type DryRun, type EntityRecord, type ImportRecord } from './import-records.ts';
 import { linesOfSource, inFile } from './import-source.ts';
-import type { EdgeImportOptions, ImportOptions, ImportSource } from './import-source.ts';
+import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 import { friends, titlesOfKey, ofEveryEntity, type ImportKinds } from './declared-types.ts';
 import { splitForeignKeys } from './foreign-keys.ts';
 
@@ -23,10 +23,8 @@ export async function checkForeignGraph(
   });
   const { countsLine, edges, nodes } = survey;
   const counts = countsLine === null ? [] : [`line ${countsLine}: it counts people and edges, and is left out`];
-  const readAgain = async function* (): AsyncGenerator<readonly ImportRecord[]> {
-    const again = await recogniseForeign(source, options, { kinds, values: graph.values });
-    yield* recordsToSend(graph.values.readAll(again.records), survey, kinds);
-  };
+  const readAgain = () =>
+    recordsToSend(graph.values.readAll(graph.records(linesOfSource(source, file))), survey, kinds);
   const foreignKeys = [...kinds.foreignKeys.keys()].filter((field) => graph.values.hasOfNodes(field));
   const found: DryRun = {
     format: graph.description,
@@ -129,7 +127,7 @@ async function surveyOf(
   options: EdgeImportOptions,
   { kinds, unread }: { readonly kinds: ImportKinds; readonly unread: UnreadLines },
 ): Promise<{ readonly graph: RecognisedGraph; readonly survey: GraphSurvey }> {
-  const graph = await recogniseForeign(source, options, { kinds, onProgress: options.onProgress });
+  const graph = await recogniseForeign(source, options, kinds);
   const survey = new GraphSurvey({
     isSymmetric: kinds.isSymmetric,
     isOneType: kinds.from === kinds.to,
@@ -140,7 +138,8 @@ async function surveyOf(
     onUnread: (record) => unread.add(record),
   });
   source.temporary.use(survey);
-  for await (const records of graph.records) survey.add(records);
+  for await (const records of graph.records(linesOfSource(source, options.file, options.onProgress)))
+    survey.add(records);
   survey.finish();
   checkContent(survey, graph.values, options, kinds);
   for (const refusal of graph.values.refusals) unread.add(refusal);
@@ -151,17 +150,11 @@ async function surveyOf(
 function recogniseForeign(
   source: ImportSource,
   options: EdgeImportOptions,
-  of: {
-    readonly kinds: ImportKinds;
-    readonly onProgress?: ImportOptions['onProgress'];
-    readonly values?: FileValues;
-  },
+  kinds: ImportKinds,
 ): Promise<RecognisedGraph> {
   const { file, edge, skipErrors = false } = options;
-  const { kinds, onProgress, values } = of;
-  return recogniseGraph(linesOfSource(source, file, onProgress), {
+  return recogniseGraph(linesOfSource(source, file), {
     ...options,
-    values,
     key: kinds.association === null ? kinds.from.key : undefined,
     isKeyOptional: kinds.association === null && kinds.from.isKeyless,
     keepsText: skipErrors,

@@ -9,10 +9,9 @@ export async function recordsOf(
 ): Promise<{ readonly records: readonly GraphRecord[]; readonly doubts: readonly string[] }> {
   const graph = await recogniseGraph(lines(), options);
   const { values } = graph;
-  for await (const records of graph.records) values.see(records);
-  const again = await recogniseGraph(lines(), { ...options, values });
+  for await (const records of graph.records(lines())) values.see(records);
   const found: GraphRecord[] = [];
-  for await (const records of values.readAll(again.records)) found.push(...records);
+  for await (const records of values.readAll(graph.records(lines()))) found.push(...records);
   return { records: found, doubts: values.doubts };
 }
 
