@@ -18,27 +18,23 @@ export class LeftOutLines {
   readonly #notes: DiskMap;
   /** The lines that were added last. A line may be refused twice, once for a person and once for their friendship, but is written once. */
   readonly #latest = new Set<number>();
-  /** Whether the file of these lines was begun earlier. Null until the notes have been asked. */
-  #isBegun: boolean | null = null;
-  #count = 0;
+  count = 0;
 
   constructor(file: string, { header, notes }: { readonly header: string | null; readonly notes: DiskMap }) {
     this.file = file;
     this.#header = header;
     this.#notes = notes;
-  }
-
-  get count(): number {
-    this.#goOn();
-    return this.#count;
+    if (notes.get(begunKey) === null || !existsSync(file)) return;
+    for (const [, line] of readFileSync(file, 'utf8').matchAll(/^# line (\d+): /gm)) this.#latest.add(Number(line));
+    this.count = this.#latest.size;
   }
 
   add({ line, text = '' }: Pick<SentRecord, 'line' | 'text'>, cause: string): void {
-    const isBegun = this.#goOn();
+    const isBegun = this.count > 0;
     if (this.#latest.has(line)) return;
     if (this.#latest.size >= latestMax) this.#latest.clear();
     this.#latest.add(line);
-    this.#count += 1;
+    this.count += 1;
     const entry = `# line ${line}: ${cause.replaceAll(/\s+/g, ' ')}\n${text}\n`;
     try {
       if (isBegun) appendFileSync(this.file, entry);
@@ -47,17 +43,5 @@ export class LeftOutLines {
       throw new UsageError(`${this.file}, for the lines that are left out, cannot be written: ${String(error)}`);
     }
     if (!isBegun) this.#notes.set(begunKey, '');
-    this.#isBegun = true;
-  }
-
-  /** Whether the file has lines of this import. At the first call, reads those of an import that was interrupted. */
-  #goOn(): boolean {
-    if (this.#isBegun !== null) return this.#isBegun;
-    this.#isBegun = this.#notes.get(begunKey) !== null && existsSync(this.file);
-    if (this.#isBegun)
-      for (const [, line] of readFileSync(this.file, 'utf8').matchAll(/^# line (\d+): /gm))
-        this.#latest.add(Number(line));
-    this.#count = this.#latest.size;
-    return this.#isBegun;
   }
 }

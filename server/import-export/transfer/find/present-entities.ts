@@ -121,10 +121,8 @@ class KeylessFinder {
   }
 
   #addEnd(from: SeedEntity, type: string, to: SeedEntity): void {
-    const ends = this.#ends.get(from) ?? new Map<string, SeedEntity[]>();
-    const known = ends.get(type) ?? [];
-    known.push(to);
-    this.#ends.set(from, ends.set(type, known));
+    const ends = this.#ends.getOrInsert(from, new Map());
+    ends.getOrInsert(type, []).push(to);
   }
 
   markOf(entity: SeedEntity, marks: RowMarks): string {
@@ -289,7 +287,5 @@ function splitByTime({ entities, candidates }: Group): readonly Group[] {
 const knownLooks = new WeakMap<SeedEntity, string>();
 
 function looksOf(entity: SeedEntity): string {
-  const found = knownLooks.get(entity) ?? looks(entity.type, [...entity.properties, ...entity.further]);
-  knownLooks.set(entity, found);
-  return found;
+  return knownLooks.getOrInsertComputed(entity, () => looks(entity.type, [...entity.properties, ...entity.further]));
 }
