@@ -157,7 +157,8 @@ export class GraphSender {
     return eachInFlight(clients, batches, async (groups, client) => {
       await sender.send(groups, client);
       // Entities are counted by their step, since some are only the ends of edges.
-      if (records[0]?.kind === 'edge') this.#sent += groups.length;
+      if (records[0]?.kind !== 'edge') return;
+      this.#sent += groups.length;
       this.#showProgress();
     });
   }
