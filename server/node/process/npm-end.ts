@@ -1,15 +1,28 @@
+import { readFileSync } from 'node:fs';
+
 /**
  * Calls back if npm has started this process, and is gone. npm passes on SIGINT and SIGTERM. Of a SIGHUP, or of its being
  * killed, its child only learns by looking.
  */
 export function whenNpmIsGone(then: () => void): void {
   if (!isChildOfNpm() && !endsScript()) return;
-  const parent = process.ppid;
+  const starters = startersNow();
   const timer = setInterval(() => {
-    if (process.ppid === parent) return;
+    if (startersNow() === starters) return;
     clearInterval(timer);
     then();
   }, 200).unref();
+}
+
+/** The id of the parent process. On Linux that may be the shell of a script, which outlives npm, so its parent counts too. */
+function startersNow(): string {
+  const read = (name: string): string => readFileSync(`/proc/${process.ppid}/${name}`, 'utf8');
+  try {
+    if (read('cmdline').split('\0')[1] === '-c') return `${process.ppid} ${/^PPid:.*/m.exec(read('status'))?.[0]}`;
+  } catch {
+    // Other systems lack these files.
+  }
+  return String(process.ppid);
 }
 
 /** For `npx`, and the scripts of a clone. Further processes inherit npm's variables, so the launcher notes its own id. */

@@ -15,8 +15,8 @@ interface Launched {
   readonly said: () => readonly string[];
 }
 
-/** `isUnderNpm`: a shell stands in for npx, and `launcher` is that shell. */
-async function launch({ isUnderNpm = false } = {}): Promise<Launched> {
+/** `shells`: how many start the launcher, one in the other. The first stands in for npx, and `launcher` is that shell. */
+async function launch({ shells = 0 } = {}): Promise<Launched> {
   const folder = testFolder();
   const [program, output] = [join(folder, 'program.ts'), join(folder, 'output')];
   writeFileSync(
@@ -33,7 +33,11 @@ async function launch({ isUnderNpm = false } = {}): Promise<Launched> {
   );
   writeFileSync(output, '');
   const args = [join(root, 'server/launch.mjs'), relative(root, program)];
-  const [command = '', ...words] = [...(isUnderNpm ? ['sh', '-c', '"$@"; :', 'sh'] : []), process.execPath, ...args];
+  const [command = '', ...words] = [
+    ...Array.from({ length: shells }, () => ['sh', '-c', '"$@"; :', 'sh']).flat(),
+    process.execPath,
+    ...args,
+  ];
   const env = { ...process.env, npm_lifecycle_event: 'npx' };
   const launcher = spawn(command, words, { stdio: 'ignore', detached: true, env });
   const said = (): readonly string[] => readFileSync(output, 'utf8').split('\n').slice(0, -1);
@@ -70,10 +74,16 @@ describeOn('Unix', 'signals to the launcher', () => {
     },
   );
 
-  test('an npm that is killed takes its program along', async () => {
-    const { launcher, pid, said } = await launch({ isUnderNpm: true });
-    launcher.kill('SIGKILL');
-    await expect.poll(said).toEqual(['stop null']);
-    await expect.poll(() => isRunning(pid)).toBe(false);
-  });
+  test('an npm that is killed takes its program along', () => killNpm({ shells: 1 }));
 });
+
+describeOn('Linux', 'a script with a shell of its own', () => {
+  test('ends with its npm', () => killNpm({ shells: 2 }));
+});
+
+async function killNpm(options: { readonly shells: number }): Promise<void> {
+  const { launcher, pid, said } = await launch(options);
+  launcher.kill('SIGKILL');
+  await expect.poll(said).toEqual(['stop null']);
+  await expect.poll(() => isRunning(pid)).toBe(false);
+}
