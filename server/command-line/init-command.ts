@@ -45,6 +45,7 @@ export function initCommand(folder: string): string {
     (name) => [name, name === deployScript ? deployScriptFor(folder) : template(name)] as const,
   );
   const made = { ...(!hasApp && sampleTypes()), ...newSecrets() };
+  const [manager = 'npm'] = /^(pnpm|yarn)\b/.exec(process.env['npm_config_user_agent'] ?? '') ?? [];
   const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
   mkdirSync(join(folder, 'small-server'), { recursive: true });
@@ -66,7 +67,7 @@ export function initCommand(folder: string): string {
     ...(hasApp ? adviceOnSwitches(folder) : []),
     ...(keepsTsconfig ? [`For typed queries, your tsconfig.json must include ${queryTypesFile}.`] : []),
     ...warningsOf(folder, manifest),
-    'Next: `npm install`. Then `npm test` or `npm start`.',
+    `Next: \`${manager} install\`. Then \`${manager} test\` or \`${manager} start\`.`,
     `See ${relative(folder, join(programFolder, 'docs', 'tutorial.md'))} to add a page, and deploying.md beside it.`,
   ].join('\n');
 }
