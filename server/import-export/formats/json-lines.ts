@@ -13,10 +13,10 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 const kindsOfExport: ReadonlySet<unknown> = new Set(['graph', 'entity', 'association', 'end']);
 
-/** Whether a file that begins with this line is one of `export`. A damaged line counts too, but not a brace that stands alone. */
+/** Whether a file that begins with this line is one of `export`. A damaged line counts too, if it begins as those of an export do. */
 export function isLineOfExport(line: string): boolean {
   const found = objectIn(line);
-  return found === null ? /^\{../s.test(line) : kindsOfExport.has(found['kind']);
+  return found === null ? /^\{\s*"kind"/.test(line) : kindsOfExport.has(found['kind']);
 }
 
 /** Throws FormatError if the first line of a file shows JSON that has no object on each line. */
@@ -128,7 +128,7 @@ class JsonLineReader {
     const form = neo4j === null ? columnsNamedBy(titles, this.#options) : namesOfNeo4j(titles);
     if (form === null)
       throw new FormatError(
-        `which fields are the ends of an edge? There are ${titles.join(', ')}: name them with --from and --to, or the one that names an entity with --id`,
+        `which fields are the ends of an edge? There are ${titles.join(', ')}: name them with --from and --to, or the one that names an entity with --id; a seed needs --format seed`,
       );
     const { kinds } = this.#options;
     const writing = writtenByPrograms;

@@ -57,7 +57,7 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   const { separator } = splitting;
   const published = publishedHeader(comments);
   const all = withRowNumbers(found, options);
-  if (all.length === 0) throw new FormatError('the file holds no edges');
+  if (all.length === 0) throw new FormatError(`the file holds no ${options.key === undefined ? 'edges' : 'entities'}`);
   const width = usualWidth(all);
   const start = startOf(all, width, options);
   if (start > linesAboveMax) throw new FormatError(`no table begins in the first ${linesAboveMax} rows`);
