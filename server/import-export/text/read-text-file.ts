@@ -4,7 +4,7 @@ import { TextDecoding, UndecodableBytes, withoutNul } from './text-encoding.ts';
 import { locationAfter, TextFileError } from './text-file-error.ts';
 
 /** Far more than people write by hand, and than any file of settings, keys or documents has. */
-const fileBytesMax = 2 ** 28;
+export const fileBytesMax = 2 ** 28;
 
 export interface ReadOptions {
   readonly bytesMax?: number;

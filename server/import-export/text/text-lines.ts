@@ -2,7 +2,7 @@ import { pipeline, Readable } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { TextDecoding, UndecodableBytes } from './text-encoding.ts';
 import { locationAfter, TextFileError, type TextLocation } from './text-file-error.ts';
-import { unreadable } from './read-text-file.ts';
+import { decodeText, fileBytesMax, unreadable } from './read-text-file.ts';
 
 /** Longer than any line that the product writes itself. */
 const lineLengthMax = 2 ** 26;
@@ -35,6 +35,22 @@ export async function* textLines(
     throw new TextFileError(file, error.message, split.locationAfter(error.before));
   }
   yield split.end();
+}
+
+/** The whole text of a file that fits into memory, decompressed in the same way. Throws TextFileError. */
+export async function readUnpackedText(file: string, source: Bytes): Promise<string> {
+  const pieces: Uint8Array[] = [];
+  let bytes = 0;
+  try {
+    for await (const piece of unpacked(file, source)) {
+      pieces.push(piece);
+      bytes += piece.length;
+      if (bytes > fileBytesMax) throw new TextFileError(file, `it has more than ${fileBytesMax} bytes`);
+    }
+  } catch (error) {
+    throw unreadable(file, error);
+  }
+  return decodeText(file, Buffer.concat(pieces));
 }
 
 class LineSplitting {
