@@ -52,7 +52,7 @@ export function addTransferCommands(program: Command): void {
     .option('--allow-incomplete', 'create entities without their required associations, which a later file has', false)
     .action(importCommand);
   withCluster(program.command('seed'), { isAboutFolder: true })
-    .argument('<file>', 'the entities as JSON, by type; - for the standard input')
+    .argument('<file>', 'the entities as JSON, by type, also compressed; - for the standard input')
     .description('write the entities of a file, with their associations, unless the graph has them already')
     .option('--type <type>', 'the type of the entities, if the file is a plain list of them')
     .option('--allow-exposure', 'write entities before the associations by which rules hide them', false)
@@ -76,7 +76,8 @@ async function seedCommand(file: string, flags: ClusterFlags & Omit<SeedOptions,
   for (const doubt of doubts) process.stderr.write(`${file}, ${doubt}\n`);
   const counted = leftOut.map((name, nth) => `${name} (${timesLeftOut[nth]})`).join(', ');
   const left =
-    counted && `Left out, because they are comments, the cluster sets them, or no field or entity fits: ${counted}\n`;
+    counted &&
+    `Left out, because they are comments, the cluster sets them, the file has another value, or no field or entity fits: ${counted}\n`;
   const text = `${file}: ${created} entities ${flags.dryRun ? 'would be ' : ''}created, ${present} were there already; last commit ${commitIndex}\n${left}`;
   process.stdout.write(flags.json ? `${JSON.stringify(summary)}\n` : text);
 }

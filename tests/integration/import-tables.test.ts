@@ -17,7 +17,14 @@ const schema = `
     likes: [Post!]! @association(type: "likes", inverse: "likedby")
     follows: [Person!]! @association(type: "follows", inverse: "followedby", properties: "Following")
   }
-  type Following { since: DateTime, seenAt: DateTime, code: String }
+  type Following { since: DateTime, seenAt: DateTime, code: String @constraint(maxLength: 20) }
+  enum Kind { A B @was(name: "OLD") }
+  type Author @entity(key: "slug") {
+    slug: String! @constraint(maxLength: 9)
+    kind: Kind
+    age: Int @constraint(min: 0)
+    mail: String @unique
+  }
   type Post @entity(key: "key") {
     key: String!
     title: String
@@ -64,6 +71,58 @@ test('a refused value is named by its line and its column', async () => {
   await expect(put(`key,TITLE\na,short\nb,${'x'.repeat(9_000)}\n`, { type: 'Post' })).rejects.toThrow(
     /line 3: title .* \(column "TITLE"\)/,
   );
+});
+
+describe('a value that is refused', () => {
+  const type = 'Author';
+  const count = '{ authors { totalCount } }';
+  /** Two batches. The row e900 is in the first one, in line 902. */
+  const table = (title: string, valueOf: (nth: number) => string): string =>
+    [`slug\t${title}`, ...Array.from({ length: 1_006 }, (_, nth) => `e${nth}\t${valueOf(nth)}`)].join('\n');
+
+  test('by its declaration is found before anything is written, also in a dry run', async () => {
+    const { graph, put, dryRun } = await newGraph();
+    const kinds = table('kind', (nth) => (nth === 900 ? 'C' : 'A'));
+    for (const [text, options, cause] of [
+      [kinds, { type }, 'line 902: kind must be one of A, B, not "C"'],
+      ['slug,Age\na,1\nb,-1\n', { type }, 'line 3: age must be at least 0, not -1 (column "Age")'],
+      ['slug,age\na,1\nb,1.5\n', { type }, 'line 3: age must be Int, not 1.5'],
+      ['slug,age\nmuch-too-long,1\n', { type }, 'line 2: slug must have at most 9 characters, not 13'],
+      [
+        `from,to,code\na,b,${'x'.repeat(21)}\n`,
+        { edge: 'follows' },
+        'line 2: code must have at most 20 characters, not 21',
+      ],
+    ] as const)
+      for (const run of [dryRun, put])
+        await expect(run(text, options)).rejects.toThrow(`${cause}. Nothing was imported`);
+    expect(await graph.query(count)).toEqual({ authors: { totalCount: 0 } });
+    expect(await dryRun(kinds, { type, skipErrors: true })).toMatchObject({ linesLeftOut: 1 });
+    expect((await put(kinds, { type, skipErrors: true })).summary).toMatchObject({ people: 1_005, linesLeftOut: 1 });
+    await put('slug,kind\nformer,OLD\n', { type });
+    expect(await graph.query('{ author(slug: "former") { kind } }')).toEqual({ author: { kind: 'B' } });
+  });
+
+  test('by the cluster alone ends with what was written, and the corrected file adds the rest', async () => {
+    const { graph, put } = await newGraph();
+    await put('slug,mail\nfirst,taken\n', { type });
+    await expect(put('slug,mail\nsecond,taken\n', { type })).rejects.toThrow(/line 2: .* This run wrote nothing\.$/);
+    const mails = table('mail', (nth) => (nth === 900 ? 'taken' : `m${nth}`));
+    await expect(put(mails, { type })).rejects.toThrow(
+      /line 902: .* This run wrote 6 entities and 0 associations from among the lines 1002 to 1007, and they stay\.$/,
+    );
+    expect(await graph.query(count)).toEqual({ authors: { totalCount: 7 } });
+    await put(mails.replace('taken', 'free'), { type });
+    expect(await graph.query(count)).toEqual({ authors: { totalCount: 1_007 } });
+  });
+});
+
+test('a file without rows, or with a seed, is refused as what it is', async () => {
+  const { put } = await newGraph();
+  for (const text of ['slug,kind\n', ''])
+    await expect(put(text, { type: 'Author' })).rejects.toThrow('holds no entities');
+  for (const text of ['{"Author":[{"slug":"a"}]}', '{"Author":[\n{"slug":"a"}]}', '{"Author":{"a":{"kind":"A"}}}'])
+    await expect(put(text, { type: 'Author' })).rejects.toThrow('a seed needs --format seed');
 });
 
 test('`--edge` takes a field, with its type if several types have it', async () => {

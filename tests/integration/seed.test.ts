@@ -2,6 +2,7 @@
 // graph in memory with the types of an app.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { seedGraph, type SeedSummary } from '#server/import-export/transfer/seed-graph.ts';
@@ -280,18 +281,122 @@ test.each<readonly [content: unknown, message: RegExp]>([
   ['{"Tool": [{"code": "a", "price": 812345678901234567}]}', /line 1: price: .* has more digits than a number keeps/],
   [{ Tool: [{ code: 'a', price: '1,250' }] }, /line 3: price: "1,250" may have thousands or decimals/],
   [{ Neighbour: [owner, owner] }, /line 7: Neighbour ada@wrong occurs twice, first in line 3/],
-  [{ Neighbour: [{ email: 'x@wrong' }] }, /line 3: name is required; nothing was written/],
+  [
+    { Neighbour: [{ email: 'x@wrong' }] },
+    /line 3: name is required; correct it, and start again\. This run wrote nothing\.$/,
+  ],
   [
     { Neighbour: [owner], Tool: [{ code: 'a', name: 'Saw' }] },
-    /line 9: owner is required: a Tool needs a Neighbour; nothing was written/,
+    /line 9: owner is required: a Tool needs a Neighbour; correct it, and start again\. This run wrote nothing\.$/,
   ],
   [
     { Neighbour: [owner], Tool: [{ code: 'a', name: 'Saw', owner: 'ada@wrong', kind: 'SMALL' }] },
-    /line 9: kind must be one of HAND, POWER, not "SMALL"; nothing was written/,
+    /line 9: kind must be one of HAND, POWER, not "SMALL"\. Nothing was written/,
+  ],
+  [{ Ride: [{ to: 'Half', seats: 1.5 }] }, /line 3: seats must be Int, not 1\.5\. Nothing was written/],
+  [
+    { Ride: [{ to: 'Far', back: { $existing: '123', createdAt: '2026-01-05T00:00:00.000Z' } }] },
+    /^\/seed\.json, line 5: \$existing: "123" is no id/,
+  ],
+  [
+    { Neighbour: [{ ...owner, friends: [{ id: 'b', since: '2020-01-01', Since: '2021-01-01' }] }] },
+    /line 7: since and Since both stand for since/,
   ],
 ])('%j is refused with line and field', async (content, message) => {
   expect(await refusal(content)).toMatch(message);
   expect(await graph.query('{ neighbour(email: "ada@wrong") { name } }')).toEqual({ neighbour: null });
+});
+
+test('a seed that the cluster refuses after a commit says what it has written', async () => {
+  const people = Array.from({ length: 1_000 }, (_, nth) => ({ email: `${nth}@partly`, name: 'Part' }));
+  expect(await refusal(JSON.stringify({ Neighbour: [...people, { email: 'last@partly' }] }))).toMatch(
+    /name is required; .* This run wrote 1000 entities and 0 associations from line 1, and they stay\.$/,
+  );
+});
+
+const saw = (code: string, more: object = {}) => ({ code, name: 'Saw', ...more });
+test.each<readonly [code: string, content: object, note: string, ownerOfTool: object]>([
+  [
+    'listed',
+    { Neighbour: [ada('c1'), { ...ada('c2'), tools: [saw('listed', { owner: 'ada@c1' })] }] },
+    'the Tool listed has two values for owner: the Neighbour ada@c1 is left out for the Neighbour ada@c2',
+    { email: 'ada@c2' },
+  ],
+  [
+    'shared',
+    { Neighbour: ['c1', 'c2'].map((form) => ({ ...ada(form), tools: ['shared'] })), Tool: [saw('shared')] },
+    'the Tool shared has two values for owner: the Neighbour ada@c1 is left out for the Neighbour ada@c2',
+    { email: 'ada@c2' },
+  ],
+  [
+    'column',
+    { Neighbour: [ada('c1'), ada('c2')], Tool: [saw('column', { owner: 'ada@c1', ownerId: 'ada@c2' })] },
+    'the Tool column has two values for owner: the Neighbour ada@c1 is left out for the Neighbour ada@c2',
+    { email: 'ada@c2' },
+  ],
+  [
+    'times',
+    { Tool: [saw('times', { owner: { ...ada('c3'), createdAt: '2026-01-05', created_at: '2026-01-06' } })] },
+    'the Neighbour ada@c3 has two values for createdAt: "2026-01-05T00:00:00.000Z" is left out for "2026-01-06T00:00:00.000Z"',
+    { createdAt: '2026-01-06T00:00:00.000Z' },
+  ],
+  [
+    'further',
+    { Tool: [saw('further', { owner: { ...ada('c4'), properties: { name: 'Bea' } } })] },
+    'the Neighbour ada@c4 has two values for name: "Bea" is left out for "Ada"',
+    { name: 'Ada' },
+  ],
+  [
+    'repeated',
+    { Neighbour: [ada('c5')], Tool: [saw('repeated', { owner: { ...ada('c5'), name: 'Bea' } })] },
+    'the Neighbour ada@c5 has two values for name: "Ada" is left out for "Bea"',
+    { name: 'Bea' },
+  ],
+  [
+    'ends',
+    {
+      Neighbour: [
+        { ...ada('c6'), friends: [{ id: 'ada@c7', since: '2020-01-01' }], tools: [saw('ends')] },
+        { ...ada('c7'), friends: [{ id: 'ada@c6', since: '2021-01-01' }] },
+      ],
+    },
+    'the association of the Neighbour ada@c7 with the Neighbour ada@c6 has two values for since: "2020-01-01T00:00:00.000Z" is left out for "2021-01-01T00:00:00.000Z"',
+    { friends: { edges: [{ properties: { since: '2021-01-01T00:00:00.000Z' } }] } },
+  ],
+])('of two values, one is written and the other is named: %s', async (code, content, note, ownerOfTool) => {
+  expect(await seed(`\n${JSON.stringify(content)}`)).toMatchObject({ doubts: [`line 2: ${note}`], timesLeftOut: [1] });
+  const document = `query ($code: String!) { tool(code: $code) {
+    owner { email name createdAt friends { edges { properties { since } } } } } }`;
+  expect(await graph.query(document, { code })).toMatchObject({ tool: { owner: ownerOfTool } });
+});
+
+test('what a file states twice with the same value is no conflict', async () => {
+  const times = { createdAt: '2026-01-05', created_at: '2026-01-05T00:00:00Z' };
+  const tool = saw('same', { owner: ada('same'), ownerId: 'ada@same', properties: { name: 'Saw' }, ...times });
+  expect(await seed({ Neighbour: [{ ...ada('same'), tools: [tool] }] })).toMatchObject({ doubts: [], leftOut: [] });
+});
+
+test('two entities cannot have the same end of a one-to-one association', async () => {
+  const types = `type Desk @entity(key: "code") { code: String! lamp: Lamp @association(type: "litby", inverse: "lights") }
+    type Lamp @entity(key: "code") { code: String! desk: Desk @association(type: "lights", inverse: "litby") }`;
+  const into = await startPatiently({ schema: types, social: false, memory: true, port: 0 });
+  onTestFinished(() => into.stop());
+  const file = { Desk: ['a', 'b'].map((code) => ({ code, lamp: 'l' })), Lamp: [{ code: 'l', id: 1, _id: 2 }] };
+  expect(await seed(file, { into })).toMatchObject({
+    doubts: ['line 3: the Lamp l has two values for desk: the Desk a is left out for the Desk b'],
+    leftOut: ['_id', 'desk'],
+  });
+  expect(await into.query('{ lamp(code: "l") { desk { code } } }')).toEqual({ lamp: { desk: { code: 'b' } } });
+});
+
+test.each([
+  ['gz', gzipSync],
+  ['zst', zstdCompressSync],
+])('a seed that ends in .%s is decompressed', async (ending, pack) => {
+  const file = join(folder, `neighbours.json.${ending}`);
+  writeFileSync(file, pack(JSON.stringify([ada(ending)])));
+  expect(await seedGraph({ file, urls: [graph.url] })).toMatchObject({ created: 1 });
+  expect(await refusal({}, { name: `plain.json.${ending}` })).toMatch(/^\/plain\.json\.\w+: the \w+ data is damaged/);
 });
 
 test('properties that a type does not declare stand apart from the others', async () => {
@@ -396,6 +501,8 @@ test('an entity of the graph is named by its id, and left out if its time differ
   const gone = { $existing, createdAt: '2020-01-01T00:00:00.000Z' };
   expect(await seed({ Ride: [{ to: 'Far', back: gone }] })).toMatchObject({ leftOut: ['$existing'] });
   expect((await latest()).back).toBeNull();
+  const renamed = { $existing, createdAt, to: 'Other' };
+  expect(await seed({ Ride: [{ to: 'Away', back: renamed }] })).toMatchObject({ leftOut: ['to'] });
   await expect(seed({ Ride: [{ to: 'Far', back: { $existing } }] })).rejects.toThrow('with createdAt beside it');
 });
 

@@ -21,7 +21,8 @@ export type DeclaredSchema = Pick<
 >;
 
 // A fragment would have to name the type, which gets a prefix if the app uses its name.
-const properties = 'properties { name type values isList isRequired isUnique isComputed defaultValue }';
+const properties = `properties { name type values isList isRequired isUnique isComputed defaultValue
+  min max minLength maxLength maxItems }`;
 const document = `query Declared { declared { maySetCreatedAt hidesUndeclared digest abandoned entityTypes {
   type key singular plural combinations mayReadAll ${properties} renamed { property value was }
   associations { field type inverse isList isRequired to ${properties} } } } }`;

@@ -3,13 +3,14 @@ import { FormatError } from '#server/import-export/formats/format-error.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { isComment, type JsonObject, type LocatedJson } from './located-json.ts';
 import { isObject, stringOrJson } from '#server/import-export/formats/json-values.ts';
+import { describe, inverseOf, SeedConflicts, type StatedLink } from './seed-conflicts.ts';
 import { endsIn, filesMember, isOfCluster, itemsIn, entityParts, SeedError } from './seed-forms.ts';
 import type { SeedItem } from './seed-forms.ts';
 import { namedIn, type SeedAssociation, type SeedProperty, type SeedType } from './seed-types.ts';
 import { inLine, SeedValues } from './seed-values.ts';
 
 /** Values by the names of declared properties. Null clears one. */
-type Values = Map<string, PropertyValue | null>;
+export type Values = Map<string, PropertyValue | null>;
 
 /** An entity that must exist after the seed. */
 export interface SeedEntity {
@@ -31,6 +32,8 @@ export interface SeedLink {
   /** A field of the entity that has the link. If one end can have only one, it is that end. */
   readonly association: SeedAssociation;
   readonly to: SeedEntity;
+  /** Where the file states it. */
+  readonly line: number;
   readonly properties: Values;
 }
 
@@ -46,14 +49,16 @@ export interface SeedFile extends LocatedJson {
 export class SeedReader {
   readonly #file: SeedFile;
   readonly entities: SeedEntity[] = [];
-  /** How often each member is left out: comments, the numbers of rows, and what the cluster sets. */
+  /** How often each member is left out: comments, the numbers of rows, what the cluster sets, and the second value of a field. */
   readonly leftOut = new Map<string, number>();
   /** By type and name: what the file calls an entity, and the values of its unique properties. */
   readonly #named = new Map<string, SeedEntity>();
   /** Those that are nested in no other one. */
   readonly #listed = new Set<SeedEntity>();
   /** Each joins an entity with one that the file names, maybe further below. */
-  readonly #references: (() => void)[] = [];
+  readonly #references: (() => StatedLink)[] = [];
+  readonly #links: StatedLink[] = [];
+  readonly #conflicts = new SeedConflicts((field) => this.#leaveOut(field));
 
   /** The creation times of each type are read like a property of it. */
   readonly #createdAtOf = new Map<SeedType, SeedProperty>();
@@ -67,15 +72,17 @@ export class SeedReader {
       this.#readEntities();
       this.#values.check();
       for (const read of this.#readings) read();
+      for (const entity of this.entities) this.#conflicts.preferFields(entity);
+      for (const link of this.#conflicts.withSameProperties(this.#conflicts.withOneEnd(this.#links))) join(link);
     } catch (error) {
       if (!(error instanceof FormatError)) throw error;
       this.#refuse(error.line ?? 1, error.message);
     }
   }
 
-  /** Values that were read in one of two possible ways. */
+  /** Values that were read in one of two possible ways, or that are left out for another value. */
   get doubts(): readonly string[] {
-    return this.#values.doubts;
+    return [...this.#values.doubts, ...this.#conflicts.notes];
   }
 
   #readEntities(): void {
@@ -83,7 +90,7 @@ export class SeedReader {
     if (Array.isArray(value)) this.#readList(value);
     else if (isObject(value)) this.#readGroups(value);
     else this.#refuse(1, 'expected the entities of each type, such as { "User": [{ … }] }');
-    for (const join of this.#references) join();
+    for (const resolve of this.#references) this.#links.push(resolve());
   }
 
   #readGroups(value: JsonObject): void {
@@ -106,7 +113,7 @@ export class SeedReader {
   /** The entities name their types, or all have that of `--type` or of the file: `tools.json`, or `tools_rows.json` as Supabase calls it. */
   #readList(items: readonly unknown[]): void {
     const { file, type: given, lines } = this.#file;
-    const ofAll = this.#typeNamed(given ?? file.replace(/^.*[\\/]|(?:_rows)?\.\w+$/g, ''));
+    const ofAll = this.#typeNamed(given ?? file.replace(/^.*[\\/]|(?:_rows)?\.\w+(?:\.gz|\.zstd?)?$/gi, ''));
     if (given !== undefined && ofAll === undefined) throw new SeedError(this.#noType(given));
     for (const fields of items) {
       if (!isObject(fields)) this.#refuse(1, 'the list must hold objects');
@@ -119,13 +126,14 @@ export class SeedReader {
   }
 
   #add(type: SeedType, { name, fields }: SeedItem, line: number, isNested = false): SeedEntity {
-    const { id, type: named, values } = entityParts(fields, (field) => declares(type, field));
+    const { id, type: named, unused, values } = entityParts(fields, (field) => declares(type, field));
+    for (const member of unused) this.#leaveOut(member);
     if (named !== null && this.#typeNamed(named) !== type) this.#leaveOut('type');
     const properties: Values = new Map();
     const given = new Map<string, string>();
     const further: Values = new Map();
     const links: (readonly [SeedAssociation, unknown])[] = [];
-    let createdAt: unknown = null;
+    const creationTimes: unknown[] = [];
     // Supabase numbers the rows in `idx`, and writes the values of JSON columns as strings.
     const isOfSupabase = Number.isInteger(fields['idx']) && namedIn(type.properties, 'idx') === undefined;
     for (const [field, written] of values) {
@@ -144,7 +152,7 @@ export class SeedReader {
       if (property === undefined && field === 'properties' && isObject(value))
         for (const [name, each] of Object.entries(value)) further.set(name, each as PropertyValue | null);
       else if (property !== undefined) this.#setValue(properties, property, value, line);
-      else if (this.#file.maySetCreatedAt && plain(field) === 'createdat') createdAt = value;
+      else if (this.#file.maySetCreatedAt && plain(field) === 'createdat') creationTimes.push(value);
       else if (isOfSupabase && field === 'idx') this.#leaveOut(field);
       else {
         const association = this.#associationOf(type, field, line);
@@ -155,7 +163,7 @@ export class SeedReader {
     if (key !== undefined && name !== undefined && !properties.has(key)) properties.set(key, name);
     const names = [name, id].filter((each) => typeof each === 'string');
     const entity = this.#register({ type, line, isMentioned: false, properties, further, links: [] }, names, isNested);
-    this.#setCreatedAt(entity, createdAt, line);
+    for (const time of creationTimes) this.#setCreatedAt(entity, time, line);
     for (const [association, value] of links) this.#link(entity, association, value, line);
     return entity;
   }
@@ -169,14 +177,12 @@ export class SeedReader {
     if (known !== undefined && !isNested && this.#listed.has(known))
       this.#refuse(line, `${type.type} ${[...values, ...names][0]} occurs twice, first in line ${known.line}`);
     if (known === undefined) this.entities.push(entity);
-    else {
-      const merge = (): void => {
-        for (const [name, value] of properties) known.properties.set(name, value);
-      };
-      merge();
-      this.#readings.push(merge);
-      for (const [name, value] of entity.further) known.further.set(name, value);
-    }
+    else
+      this.#readings.push(() => {
+        const place = { line, of: describe(known) };
+        this.#conflicts.merge(known.properties, properties, place);
+        this.#conflicts.merge(known.further, entity.further, place);
+      });
     for (const lookupKey of lookupKeys) this.#named.set(lookupKey, known ?? entity);
     if (!isNested) this.#listed.add(known ?? entity);
     return known ?? entity;
@@ -200,7 +206,13 @@ export class SeedReader {
     const read = this.#values.see(property, given, line);
     this.#readings.push(() => {
       const time = read();
-      if (typeof time === 'string') entity.createdAt = time;
+      if (typeof time !== 'string') return;
+      this.#conflicts.compare(
+        'createdAt',
+        { kept: time, lost: entity.createdAt ?? time },
+        { line, of: describe(entity) },
+      );
+      entity.createdAt = time;
     });
   }
 
@@ -224,16 +236,15 @@ export class SeedReader {
       const properties: Values = new Map();
       const { name, fields } = typeof end === 'string' ? { name: end, fields: {} } : end;
       const ofEnd = this.#file.lines.get(fields) ?? line;
-      const own = Object.entries(fields).filter(([each, given]) => {
-        const property = namedIn(association.properties, each);
-        if (property !== undefined) this.#setValue(properties, property, given, ofEnd);
-        return property === undefined;
-      });
+      const link = { from, association, properties, line: ofEnd };
+      const own = this.#withoutPropertiesOf(link, fields);
       const parts = entityParts(Object.fromEntries(own), () => false);
       const targets = association.targets.flatMap((each) => this.#file.types.get(each) ?? []);
       if ('$existing' in fields) {
         const to = this.#existing(this.#typeAt(association, parts.type, ofEnd), fields, ofEnd);
-        join(from, { association, to, properties });
+        for (const [member] of parts.values)
+          if (member !== '$existing' && member !== 'createdAt') this.#leaveOut(member);
+        this.#links.push({ ...link, to });
       } else if (parts.values.some(([each]) => !isCommentIn(targets, each))) {
         const type = this.#typeAt(association, parts.type, ofEnd);
         const to = this.#add(
@@ -242,15 +253,27 @@ export class SeedReader {
           ofEnd,
           true,
         );
-        join(from, { association, to, properties });
+        this.#links.push({ ...link, to });
       } else {
         for (const [comment] of parts.values) this.#leaveOut(comment);
+        for (const member of parts.unused) this.#leaveOut(member);
         const meant = name ?? parts.id ?? this.#refuse(ofEnd, `${field}: which one? Name it by its key or its id`);
-        this.#references.push(() =>
-          join(from, { association, to: this.#meant(association, meant, ofEnd), properties }),
-        );
+        this.#references.push(() => ({ ...link, to: this.#meant(association, meant, ofEnd) }));
       }
     }
+  }
+
+  /** Gives a link its properties, and returns the members that belong to its other end. */
+  #withoutPropertiesOf({ association, properties, line }: Omit<SeedLink, 'to'>, fields: JsonObject) {
+    const given = new Map<string, string>();
+    return Object.entries(fields).filter(([field, value]) => {
+      const property = namedIn(association.properties, field);
+      if (property === undefined) return true;
+      const other = given.getOrInsert(property.name, field);
+      if (other !== field) this.#refuse(line, `${other} and ${field} both stand for ${property.name}`);
+      this.#setValue(properties, property, value, line);
+      return false;
+    });
   }
 
   #existing(type: SeedType, { $existing: id, createdAt }: JsonObject, line: number): SeedEntity {
@@ -259,7 +282,7 @@ export class SeedReader {
     const empty = { properties: new Map(), further: new Map(), links: [] };
     return this.#register(
       { type, line, isMentioned: true, ...empty, existing: { id, createdAt } },
-      [`$existing ${id}`],
+      [`$existing ${id} ${createdAt}`],
       true,
     );
   }
@@ -325,8 +348,8 @@ function lookupKeyOf(type: string, name: string): string {
 }
 
 /** If only one end can have several, the other one holds the link. */
-function join(from: SeedEntity, { association, to, properties }: SeedLink): void {
-  const back = to.type.associations.values().find(({ type }) => type === association.inverse);
-  if (association.isList && back?.isList === false) to.links.push({ association: back, to: from, properties });
-  else from.links.push({ association, to, properties });
+function join({ from, ...link }: StatedLink): void {
+  const back = inverseOf(link);
+  if (link.association.isList && back?.isList === false) link.to.links.push({ ...link, association: back, to: from });
+  else from.links.push(link);
 }

@@ -36,18 +36,25 @@ function namedItems(group: JsonObject): readonly SeedItem[] | null {
   return areItems ? members.map(([name, fields]) => ({ name, fields })) : null;
 }
 
-/** The parts of an entity. `type` is the name of its type, if it has no property called so. */
+/** The parts of an entity. `type` is the name of its type, if it has no property called so. `unused`: members that state another type or id. */
 export function entityParts(fields: JsonObject, hasProperty: (name: string) => boolean) {
   // Firestore has the lists below an entity apart from its values.
   const { __collections__: lists, ...own } = fields;
-  const all = Object.entries({ ...own, ...(isObject(lists) ? lists : {}) });
+  const all = [...Object.entries(own), ...Object.entries(isObject(lists) ? lists : {})];
   const isType = (name: string): boolean => /^(?:type|__typename|_type)$/.test(name) && !hasProperty(name);
   const isId = (name: string): boolean => /^_?id$/.test(name);
+  const unused: string[] = [];
   const first = (isIt: (name: string) => boolean): string | null => {
-    const [, value = null] = all.find(([name]) => isIt(name)) ?? [];
-    return value === null ? null : stringOrJson(plainValue(value));
+    let found: string | null = null;
+    for (const [name, value] of all) {
+      if (!isIt(name) || value === null) continue;
+      const text = stringOrJson(plainValue(value));
+      found ??= text;
+      if (text !== found) unused.push(name);
+    }
+    return found;
   };
-  return { type: first(isType), id: first(isId), values: all.filter(([name]) => !isType(name) && !isId(name)) };
+  return { type: first(isType), id: first(isId), unused, values: all.filter(([name]) => !isType(name) && !isId(name)) };
 }
 
 /** The entities at the other end of an association: a text refers to one. */

@@ -3,6 +3,7 @@ import { kindOfValue, type DeclaredSchema, type DeclaredType } from '#server/imp
 import type { ValueKind } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { checksOfAssociations, checksOfEntities, type ValueChecks } from './declared-values.ts';
 
 /** A type of entities that an import finds by name, and creates. */
 export interface NamedKind {
@@ -41,6 +42,9 @@ export interface ImportKinds {
   readonly hidesUndeclared?: boolean;
   /** The declared properties of the association. */
   readonly edgeProperties: ReadonlyMap<string, ValueKind>;
+  /** What the declarations of `from` and of the association ask of their values. */
+  readonly checks: ValueChecks;
+  readonly edgeChecks: ValueChecks;
   /** The fields of `from` that are associations. */
   readonly associationFields: readonly { readonly field: string; readonly type: string; readonly isList: boolean }[];
   /** Those that a column can hold, by field. */
@@ -63,6 +67,8 @@ export const friends: ImportKinds = {
     ['createdAt', 'time'],
   ]),
   edgeProperties: new Map(),
+  checks: new Map(),
+  edgeChecks: new Map(),
   associationFields: [],
   foreignKeys: new Map(),
 };
@@ -148,6 +154,8 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
     isSymmetric: false,
     properties: new Map([...kindsIn(owner.properties), ['createdAt', 'time']]),
     edgeProperties: new Map(),
+    checks: checksOfEntities(owner),
+    edgeChecks: new Map(),
     associationFields: owner.associations,
     foreignKeys: new Map(foreignKeys),
   };
@@ -172,6 +180,7 @@ function withEdges(
     association: edge,
     isSymmetric: inverse === edge,
     edgeProperties: kindsIn(properties),
+    edgeChecks: checksOfAssociations(properties),
   };
 }
 

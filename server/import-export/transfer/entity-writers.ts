@@ -283,7 +283,7 @@ export class SeededEntities extends EntityWriter {
   async commit(batch: LineBatch, client: Client): Promise<BatchAnswer> {
     // The entities may have been changed or deleted since an earlier run, so each batch has a new key.
     const idempotencyKey = `import:${randomUUID()}`;
-    const advice = this.#written.size === 0 ? 'nothing was written' : 'correct it, and start again';
+    const advice = 'correct it, and start again';
     const answer = await sendLines(client, { ...batch, idempotencyKey, advice }, this.#sending);
     for (const [nth, { record }] of batch.lines.entries()) {
       const id = answer.ids[nth];

@@ -8,6 +8,9 @@ import { UnreadLines, type CheckedGraph, type DryRun, type EntityRecord, type Im
 import { linesOfSource, inFile } from './import-source.ts';
 import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 import { friends, titlesOfKey, ofEveryEntity, type ImportKinds } from './declared-types.ts';
+import { refusedValue } from './declared-values.ts';
+import { newKeyOf } from './find/entity-names.ts';
+import { withColumn } from './send-lines.ts';
 import { splitForeignKeys } from './foreign-keys.ts';
 
 /** Reads a graph that another program wrote. Counts its entities, and finds the edges that must not be sent, such as repeated ones. */
@@ -101,11 +104,17 @@ function hiddenColumns(values: FileValues, kinds: ImportKinds): readonly string[
 }
 
 /** Refuses a file that holds something else than the options ask for, or than the types take. */
-function checkContent(survey: GraphSurvey, values: FileValues, options: EdgeImportOptions, kinds: ImportKinds): void {
+function checkContent(
+  survey: GraphSurvey,
+  { values, holds }: RecognisedGraph,
+  options: EdgeImportOptions,
+  kinds: ImportKinds,
+): void {
   const edges = survey.edges + survey.loops;
   if (survey.edges > 0 && kinds.association === null)
     throw new FormatError('it holds edges: name their type with --edge');
-  if (edges + survey.nodes === 0) throw new FormatError('it holds no edges');
+  if (edges + survey.nodes === 0)
+    throw new FormatError(`it holds no ${kinds.association === null || holds === 'nodes' ? 'entities' : 'edges'}`);
   const wantsEdges =
     options.id === undefined && [options.edge, options.from, options.to].some((given) => given !== undefined);
   if (wantsEdges && edges === 0)
@@ -141,9 +150,35 @@ async function surveyOf(
   for await (const records of graph.records(linesOfSource(source, options.file, options.onProgress)))
     survey.add(records);
   survey.finish();
-  checkContent(survey, graph.values, options, kinds);
+  checkContent(survey, graph, options, kinds);
   for (const refusal of graph.values.refusals) unread.add(refusal);
+  const refused = refusedRecords(graph, { survey, kinds, lines: () => linesOfSource(source, options.file) });
+  for await (const refusal of refused) unread.add(refusal);
   return { graph, survey };
+}
+
+interface Surveyed {
+  readonly survey: GraphSurvey;
+  readonly kinds: ImportKinds;
+  readonly lines: () => AsyncIterable<readonly string[]>;
+}
+
+/** The lines with a value that its declaration refuses. It takes another reading, since only the whole file shows what a value means. */
+async function* refusedRecords({ values, records }: RecognisedGraph, { survey, kinds, lines }: Surveyed) {
+  const { from, checks, edgeChecks } = kinds;
+  const mayRefuseNodes = survey.nodes > 0 && [from.key, ...values.namesOf('node')].some((name) => checks.has(name));
+  if (!mayRefuseNodes && !values.namesOf('edge').some((name) => edgeChecks.has(name))) return;
+  for await (const some of values.readAll(records(lines())))
+    for (const record of some) {
+      if (record.kind === 'unread' || survey.sumRows.leftOut.has(record.line)) continue;
+      const key = record.kind === 'node' &&
+        !from.isKeyless && { [from.key]: newKeyOf({ kind: from, name: record.name }) };
+      const given = Object.entries({ ...record.properties, ...key });
+      const refused = refusedValue(record.kind === 'node' ? checks : edgeChecks, given);
+      if (refused === null) continue;
+      const column = values.otherTitle(refused.property);
+      yield { line: record.line, cause: withColumn(refused.cause, column) };
+    }
 }
 
 /** Recognises the format of a file by its first lines. Throws FormatError and TextFileError. */

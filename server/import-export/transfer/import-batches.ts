@@ -9,6 +9,7 @@ import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
 import { anyRead, type ImportKinds } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
 import type { EdgeImportOptions, ImportSource } from './import-source.ts';
+import type { WrittenLines } from './written-lines.ts';
 
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
 const batchesInFlight = 4;
@@ -20,6 +21,7 @@ export interface GraphImport {
   readonly options: EdgeImportOptions;
   readonly target: ImportTarget;
   readonly notes: DiskMap;
+  readonly written: WrittenLines;
   /** The types that the command names. Null for an export or a seed, which names its types itself. */
   readonly kinds: ImportKinds | null;
 }
@@ -143,7 +145,7 @@ export abstract class EntityWriter {
   abstract commit(batch: LineBatch, client: Client): Promise<BatchAnswer>;
 }
 
-/** Runs `work` over the batches, one at a time for each client. After a failure, the other clients send the rest before it is thrown. */
+/** Runs `work` over the batches, one at a time for each client. After a failure no batch is begun, and those in flight end before it is thrown. */
 export async function eachInFlight<Batch>(
   clients: readonly Client[],
   batches: readonly Batch[],
@@ -151,7 +153,12 @@ export async function eachInFlight<Batch>(
 ): Promise<void> {
   let next = 0;
   const worker = async (client: Client): Promise<void> => {
-    for (let batch = batches[next++]; batch !== undefined; batch = batches[next++]) await work(batch, client);
+    try {
+      for (let batch = batches[next++]; batch !== undefined; batch = batches[next++]) await work(batch, client);
+    } catch (error) {
+      next = batches.length;
+      throw error;
+    }
   };
   const results = await Promise.allSettled(clients.map(worker));
   for (const result of results) if (result.status === 'rejected') throw result.reason;

@@ -25,6 +25,7 @@ import { findKeyless } from './find/keyless-entities.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
 import { checkExportFits } from './export-fit.ts';
 import { GraphSender } from './send-graph.ts';
+import { WrittenLines } from './written-lines.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
 export type FileFormat = 'edges' | 'jsonl';
@@ -55,7 +56,7 @@ export async function importFile(options: FileImportOptions): Promise<ImportSumm
       : { ...kindsOf(target.declared, options), setsCreatedAt: target.declared.maySetCreatedAt };
   const notes = openNotes(source.notes);
   try {
-    const summary = await importFrom({ source, options, target, notes, kinds }, startedAt);
+    const summary = await importFrom({ source, options, target, notes, kinds, written: new WrittenLines() }, startedAt);
     notes.remove();
     return summary;
   } catch (error) {
@@ -98,7 +99,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
   );
   await sender.send().catch((error: unknown) => {
     if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);
-    throw error;
+    throw of.written.reportIn(error);
   });
   const acknowledgedSeconds = (performance.now() - startedAt) / 1000;
   await untilMaterialized(client, sender.commitIndex);

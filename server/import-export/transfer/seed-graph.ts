@@ -1,12 +1,16 @@
 /** Turns a seed into records, which the sender of all imports writes. */
+import { createReadStream } from 'node:fs';
 import { UsageError } from '#server/config/usage-error.ts';
+import { globalIdOrNull } from '#server/graph/opaque-text.ts';
+import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { stringOrJson } from '#server/import-export/formats/json-values.ts';
 import { parseLocatedJson } from '#server/import-export/seed/located-json.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from '#server/import-export/seed/seed-entities.ts';
 import { SeedError } from '#server/import-export/seed/seed-forms.ts';
 import { seedTypesOf } from '#server/import-export/seed/seed-types.ts';
-import { decodeText, readBytes } from '#server/import-export/text/read-text-file.ts';
+import { readUnpackedText } from '#server/import-export/text/text-lines.ts';
 import { inDependencyOrder } from '#server/modules/undelete/dependency-order.ts';
+import { checksOfAssociations, checksOfEntities, refusedValue } from './declared-values.ts';
 import { DiskMap } from './disk-map.ts';
 import { keyOfRecord, SeededEntities } from './entity-writers.ts';
 import { findPresent, uniqueOf, withoutGone } from './find/present-entities.ts';
@@ -18,6 +22,7 @@ import type { AssociationRecord, EntityRecord, SentGraph } from './import-record
 import { openSource, type ImportOptions, type ImportSource } from './import-source.ts';
 import { sendSeedFiles } from './seed-files.ts';
 import { GraphSender } from './send-graph.ts';
+import { WrittenLines } from './written-lines.ts';
 
 export interface SeedOptions extends Pick<ImportOptions, 'file' | 'urls' | 'allowExposure'> {
   /** The type of the entities in a plain list. */
@@ -33,7 +38,7 @@ export interface SeedSummary {
   /** The members that were left out, and how often each was. `$existing` stands for entities that the graph lacks. */
   readonly leftOut: readonly string[];
   readonly timesLeftOut: readonly number[];
-  /** Values that were read in one of two possible ways, each with its line. */
+  /** Values that were read in one of two possible ways, or that are left out for another value. Each has its line. */
   readonly doubts: readonly string[];
   readonly commitIndex: string;
 }
@@ -54,7 +59,7 @@ export async function seedGraph(options: SeedOptions): Promise<SeedSummary> {
 
 async function writeSeed(source: ImportSource, options: SeedOptions): Promise<SeedSummary> {
   const { file, type, urls } = options;
-  const json = parseLocatedJson(file, decodeText(file, readBytes(source.path)));
+  const json = parseLocatedJson(file, await readUnpackedText(file, createReadStream(source.path)));
   const target = await openTarget(urls);
   const [client] = target.clients;
   const { maySetCreatedAt, entityTypes } = target.declared;
@@ -63,6 +68,7 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
     leftOut,
     doubts,
   } = new SeedReader({ ...json, file, type, maySetCreatedAt, types: seedTypesOf(entityTypes) });
+  checkValues(file, all, entityTypes);
   const entities = inOrder(await withoutGone(client, all));
   if (entities.length < all.length) leftOut.set('$existing', all.length - entities.length);
   const found = await findPresent(client, entities, target.marks);
@@ -76,11 +82,15 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
   let commitIndex = target.startIndex;
   if (options.dryRun !== true) {
     await sendSeedFiles(client, { file, value: json.value });
+    const written = new WrittenLines();
     commitIndex = await send(seedRecords(entities, found), {
       source,
       options: { ...options, onProgress: () => {} },
       target,
       kinds: null,
+      written,
+    }).catch((error: unknown) => {
+      throw written.reportIn(error);
     });
   }
   return {
@@ -91,6 +101,26 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
     doubts,
     commitIndex: String(commitIndex),
   };
+}
+
+/** Throws SeedError for a value that the nodes would refuse, as far as their declarations show it. */
+function checkValues(file: string, entities: readonly SeedEntity[], types: readonly DeclaredType[]): void {
+  const refuse = (line: number, cause: string | undefined): void => {
+    if (cause !== undefined) throw new SeedError(`${file}, line ${line}: ${cause}. Nothing was written.`);
+  };
+  const ofEntities = new Map(types.map((each) => [each.type, checksOfEntities(each)]));
+  const associations = types.flatMap((each) => each.associations);
+  const ofLinks = new Map(associations.map(({ type, properties }) => [type, checksOfAssociations(properties)]));
+  for (const { type, line, isMentioned, existing, properties, further, links } of entities) {
+    if (existing !== undefined && globalIdOrNull(existing.id) === null)
+      refuse(line, `$existing: ${JSON.stringify(existing.id)} is no id that a cluster has given`);
+    const checks = ofEntities.get(type.type);
+    if (checks && !isMentioned) refuse(line, refusedValue(checks, [...properties, ...further])?.cause);
+    for (const link of links) {
+      const checksOfLink = ofLinks.get(link.association.type);
+      if (checksOfLink) refuse(link.line, refusedValue(checksOfLink, link.properties)?.cause);
+    }
+  }
 }
 
 /**

@@ -218,6 +218,7 @@ export class GraphSender {
       if (record.kind === 'edge') this.associations.sent += 1;
       else this.entities['createEntity' in operation ? 'created' : 'changed'] += 1;
       if (isOld) (record.kind === 'edge' ? this.associations : this.entities).replayed += 1;
+      else this.#of.written.add(record);
     }
   }
 }

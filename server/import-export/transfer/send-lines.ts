@@ -86,13 +86,15 @@ export class BatchRefused extends GraphError {
   readonly isHeavy: boolean;
   /** The rest of the file may succeed without the lines that are to blame. */
   readonly isOfLines: boolean;
+  /** The batch has surely had no effect. */
+  readonly isCertain: boolean;
 
   constructor(error: GraphError, batch: KeyedBatch, { file, target, columnTitle }: Sending) {
     const { lines } = batch;
     const { code, field, operation = -1 } = error;
     const stated = error.errors[0]?.extensions['problem'];
     const column = field === undefined ? undefined : columnTitle?.(field);
-    const problem = `${typeof stated === 'string' ? stated : error.message}${column === undefined ? '' : ` (column ${JSON.stringify(column)})`}`;
+    const problem = withColumn(typeof stated === 'string' ? stated : error.message, column);
     // Most refusals name the operation. Without one, any of several may be meant.
     const refused = lines[lines.length === 1 ? 0 : operation];
     const message = `${file}, ${locationOf(refused ? [refused] : lines)}: ${problem}${adviceOn(error, batch)}`;
@@ -101,7 +103,13 @@ export class BatchRefused extends GraphError {
     this.problem = problem;
     this.isHeavy = isTooHeavy(error) && (code !== 'FUNCTION_FAILED' || target.functions !== 'skipped');
     this.isOfLines = this.isHeavy || refusalsOfLines.has(code);
+    this.isCertain = this.isOfLines || code === 'REFUSED' || code === 'FUNCTION_FAILED' || code === 'FORBIDDEN';
   }
+}
+
+/** `column`: the title that the file has for the property, if it is another one. */
+export function withColumn(problem: string, column: string | undefined): string {
+  return column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
 }
 
 /** Sends lines in one commit. Throws BatchRefused. */
