@@ -1,7 +1,6 @@
 /** A seed may state one thing in several places. If they differ, only one can be written, and the other is named. */
 import { isDeepStrictEqual } from 'node:util';
-import type { SeedEntity, SeedLink, Values } from './seed-entities.ts';
-import type { SeedAssociation } from './seed-types.ts';
+import type { SeedAssociation, SeedEntity, SeedLink, Values } from './seed-types.ts';
 
 /** An association as the file states it: in a field of `from`. */
 export interface StatedLink extends SeedLink {

@@ -7,35 +7,8 @@ import { describe, inverseOf, SeedConflicts, type StatedLink } from './seed-conf
 import { endsIn, filesMember, isOfCluster, itemsIn, entityParts, SeedError } from './seed-forms.ts';
 import type { SeedItem } from './seed-forms.ts';
 import { namedIn, type SeedAssociation, type SeedProperty, type SeedType } from './seed-types.ts';
+import type { SeedEntity, SeedLink, Values } from './seed-types.ts';
 import { inLine, SeedValues } from './seed-values.ts';
-
-/** Values by the names of declared properties. Null clears one. */
-export type Values = Map<string, PropertyValue | null>;
-
-/** An entity that must exist after the seed. */
-export interface SeedEntity {
-  readonly type: SeedType;
-  readonly line: number;
-  /** The file only refers to it, so the seed does not create it. */
-  readonly isMentioned: boolean;
-  readonly properties: Values;
-  /** Properties that the type need not declare: those in the field `properties`. */
-  readonly further: Values;
-  links: SeedLink[];
-  /** ISO 8601. */
-  createdAt?: string;
-  /** It is named by its id in a graph. Another graph may use the id for another entity, so the time must fit too. */
-  readonly existing?: { readonly id: string; readonly createdAt: string };
-}
-
-export interface SeedLink {
-  /** A field of the entity that has the link. If one end can have only one, it is that end. */
-  readonly association: SeedAssociation;
-  readonly to: SeedEntity;
-  /** Where the file states it. */
-  readonly line: number;
-  readonly properties: Values;
-}
 
 export interface SeedFile extends LocatedJson {
   readonly file: string;

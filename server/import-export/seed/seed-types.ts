@@ -1,4 +1,5 @@
-/** The types of an app as a seed needs them: what their entities take, and by what they are found. */
+/** The types of an app as a seed needs them: what their entities take, and by what they are found. And the entities of a file. */
+import type { PropertyValue } from '#server/import-export/formats/cell-values.ts';
 import type { ItemKind } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { kindOfValue, type DeclaredType } from './declared-entities.ts';
@@ -36,6 +37,34 @@ export interface SeedType {
   readonly associations: ReadonlyMap<string, SeedAssociation>;
   /** The computed properties. A file that was saved from a query has them. */
   readonly computed: ReadonlySet<string>;
+}
+
+/** Values by the names of declared properties. Null clears one. */
+export type Values = Map<string, PropertyValue | null>;
+
+/** An entity that must exist after the seed. */
+export interface SeedEntity {
+  readonly type: SeedType;
+  readonly line: number;
+  /** The file only refers to it, so the seed does not create it. */
+  readonly isMentioned: boolean;
+  readonly properties: Values;
+  /** Properties that the type need not declare: those in the field `properties`. */
+  readonly further: Values;
+  links: SeedLink[];
+  /** ISO 8601. */
+  createdAt?: string;
+  /** It is named by its id in a graph. Another graph may use the id for another entity, so the time must fit too. */
+  readonly existing?: { readonly id: string; readonly createdAt: string };
+}
+
+export interface SeedLink {
+  /** A field of the entity that has the link. If one end can have only one, it is that end. */
+  readonly association: SeedAssociation;
+  readonly to: SeedEntity;
+  /** Where the file states it. */
+  readonly line: number;
+  readonly properties: Values;
 }
 
 /** The entity types that the nodes declare, by their names. */
