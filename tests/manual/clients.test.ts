@@ -26,18 +26,6 @@ function membersOf(file: string, name: string): readonly string[] {
   return members;
 }
 
-test('its query gives a visitor the possible types that Apollo Client needs', async () => {
-  const [query = ''] = /(?<=`)\{ __schema .*?(?=`)/.exec(read('docs/reference/clients.md')) ?? [];
-  const { graph } = await startApp(
-    `type Person @entity(key: "handle") @subject @access(read: ["everybody"]) { handle: String! }`,
-  );
-  const { __schema } = await graph.as(null).query<{ __schema: { types: readonly object[] } }>(query);
-  expect(__schema.types).toContainEqual({
-    name: 'Entity',
-    possibleTypes: expect.arrayContaining([{ name: 'Person' }]) as unknown,
-  });
-});
-
 test('the reference names every export, option and member of the client', () => {
   const exported = [...exportsOf('client.ts'), ...exportsOf('react.ts')];
   expect(exported).toEqual(expect.arrayContaining([...Object.keys(clientExports), 'useLive', 'ListEdge']));
@@ -60,6 +48,18 @@ test('the reference names every export, option and member of the client', () => 
 });
 
 describePage('docs/reference/clients.md', (page) => {
+  test('its query gives a visitor the possible types that Apollo Client needs', async () => {
+    const query = page.take('possibleTypes { name }');
+    const { graph } = await startApp(
+      `type Person @entity(key: "handle") @subject @access(read: ["everybody"]) { handle: String! }`,
+    );
+    const { __schema } = await graph.as(null).query<{ __schema: { types: readonly object[] } }>(query);
+    expect(__schema.types).toContainEqual({
+      name: 'Entity',
+      possibleTypes: expect.arrayContaining([{ name: 'Person' }]) as unknown,
+    });
+  });
+
   test('writes the types of queries only on request, and then keeps them current', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', 'type Tool @entity { name: String }');
