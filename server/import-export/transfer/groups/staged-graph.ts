@@ -100,9 +100,8 @@ export class StagedGraph {
   }
 
   *groups(): Generator<Group> {
-    const listIn = <Item>(json: unknown) => JSON.parse(String(json)) as readonly Item[];
     for (const { keys, edges, needs } of this.#prepared('select * from groups order by rowid').iterate())
-      yield this.#group(listIn(keys), listIn(edges), listIn(needs));
+      yield this.#group(JSON.parse(String(keys)), JSON.parse(String(edges)), JSON.parse(String(needs)));
   }
 
   /** The associations with an end that the file only names. */
