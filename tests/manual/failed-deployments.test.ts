@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
-import { installPackage } from '#tests/support/installed-package.ts';
+import { installPackage, npm } from '#tests/support/installed-package.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 import { edit, newStarterApp, prepareServerFiles, serversMissing, site, siteAddress, until } from './deployed-app.ts';
 import { root } from './examples.ts';
@@ -109,7 +109,7 @@ describeWithService('failed deployments', serversMissing ?? namespaces, () => {
       const before = await app.nodePid();
       await app.refuses(`printf 'NAME=caf\\351' >> secrets/app.env`, /app.env, line 3: .* not in UTF-8/);
       await app.refuses(`printf "INSTAFACE_LOG_LEVEL='info\\nB=${secret}'" >> secrets/app.env`, /spans several lines/);
-      await app.refuses(`npm pkg set scripts.build=false`, /`npm run build --if-present` has failed/);
+      await app.refuses(`npm pkg set scripts.build=false`, /`npm run build` has failed/);
       await app.refuses(failInService.replace('INVOCATION_ID', 'KEY'), /no \[secret\][^]*`instaface check` refuses/);
       await app.refuses(`sed -i 's/^ExecStart=/#&/' ${nodeUnit}`, /no ExecStart[^]*systemd refuses instaface.service/);
       await app.refuses(`echo ':4000 {\n}' >> small-server/Caddyfile`, /already in use[^]*Caddy does not start/);
@@ -320,6 +320,8 @@ function packFormerRelease(file: string): void {
   const build = `await (await import('./server/build/build-parts.ts')).buildProgram('dist');`;
   execFileSync(process.execPath, ['--input-type=module', '--eval', build], { cwd: folder });
   execFileSync('tar', ['-czf', file, '--exclude=./node_modules', '--transform=s/^\\./package/', '.'], { cwd: folder });
-  // The machine has no network, so npm's cache must have the Node that this release brings.
-  installPackage(testFolder(), file);
+  // The machine has no network, so npm's cache must have the Node that this release brings. With a lock file, npm asks for it in another way.
+  const app = testFolder();
+  installPackage(app, file);
+  npm(app, 'ci', '--no-fund');
 }
