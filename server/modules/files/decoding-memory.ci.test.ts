@@ -1,6 +1,6 @@
 // Goal: no picture makes the decoder take more memory than the node has planned. Method: Linux records the largest size of its process.
 import { randomBytes } from 'node:crypto';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32, deflateSync } from 'node:zlib';
 import sharp, { type Sharp } from 'sharp';
@@ -59,12 +59,13 @@ function saved(file: Buffer): string {
   return path;
 }
 
+/** The processes that the main thread has started. Other threads start none, and may end at any time. */
+function children(): readonly string[] {
+  return readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').split(' ').filter(Boolean);
+}
+
 /** Starts a new decoder, and returns what tells by how much it has grown at most, as long as it runs. */
 async function newDecoder(): Promise<() => number> {
-  const children = (): readonly string[] =>
-    readdirSync('/proc/self/task').flatMap((task) =>
-      readFileSync(`/proc/self/task/${task}/children`, 'utf8').split(' '),
-    );
   decoder.stop();
   const before = children();
   await decoder.decode('test', { input: await plain(1, 1).png().toBuffer(), size: 'tiny', bytesMax: ofSmallServer });
@@ -153,8 +154,7 @@ describeOn('Linux', 'the memory of the decoder', () => {
     ]);
     await newDecoder();
     const resident = (): number =>
-      readdirSync('/proc/self/task')
-        .flatMap((task) => readFileSync(`/proc/self/task/${task}/children`, 'utf8').split(' ').filter(Boolean))
+      children()
         .filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('decoder-process'))
         .map((pid) => /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0)
         .reduce<number>((sum, kibibytes) => sum + 1_024 * Number(kibibytes), 0);
