@@ -50,7 +50,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'server/import-export/formats': { imports: ['schema'], packages: ['papaparse', 'sax'] },
   'server/import-export/seed': {
     imports: ['schema', 'server/client', 'server/import-export/text', 'server/import-export/formats'],
-    packages: [],
+    packages: ['node:util'],
   },
   'server/graph/posts': { imports: [], packages: [] },
 
