@@ -25,7 +25,9 @@ export async function fetchFile(
   take: TakeParts,
 ) {
   const stalled = new AbortController();
-  using timer = setTimeout(() => stalled.abort(new Error('the download has stalled')), stalledMsMax);
+  using ending = new DisposableStack();
+  const stall = (): void => stalled.abort(new Error('the download has stalled'));
+  const timer = ending.adopt(setTimeout(stall, stalledMsMax), clearTimeout);
   async function* watched(parts: AsyncIterable<Uint8Array> | null): AsyncGenerator<Uint8Array> {
     for await (const part of parts ?? []) {
       timer.refresh();
