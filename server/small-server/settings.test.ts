@@ -19,13 +19,18 @@ test('a later file wins, also for the address of the node', () => {
 });
 
 test.each([
-  ['KEY=private\0', 'KEY has a null character'],
   [`KEY=${'private'.repeat(20_000)}`, 'KEY is longer than 128 KiB'],
   ["INSTAFACE_LOG_LEVEL='info\nKEY=private'", 'INSTAFACE_LOG_LEVEL spans several lines'],
 ])('a value that cannot be passed on is a fault (%#)', (text, fault) => {
   const { faults } = settingsIn({ 'last.env': text });
   expect(faults).toEqual([expect.stringContaining(`last.env: ${fault}`)]);
   expect(faults.join()).not.toContain('private');
+});
+
+test('a file with a null character is refused without its values', () => {
+  expect(() => settingsIn({ 'last.env': 'KEY=private\0' })).toThrow(
+    /last\.env, line 1, column 12: a NUL byte(?!.*private)/,
+  );
 });
 
 test('messages keep the settings of the node, and lose the secrets', () => {

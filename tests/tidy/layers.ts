@@ -46,6 +46,8 @@ export const layers: Readonly<Record<string, Layer>> = {
   // What servers and clients share. The page imports these layers, so they load nothing that only Node has.
   schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
   'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
+
+  // The readers of files know nothing of a graph.
   'server/import-export/text': { imports: [], packages: ['node:', '@exodus/bytes'] },
   'server/import-export/formats': { imports: ['schema'], packages: ['papaparse', 'sax'] },
   'server/import-export/seed': {
