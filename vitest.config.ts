@@ -9,7 +9,8 @@ const files = globSync('{schema,consensus,server,bot,web,tests}/**/*.test.{ts,ts
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => chosenTiers.includes(tierOf(file)));
 const {
-  server = [],
+  shared = [],
+  smallBounds = [],
   web = [],
   mockedWeb = [],
   tidy = [],
@@ -23,14 +24,16 @@ function projectOf(file: string) {
   if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mockedWeb' : 'web';
   if (file.startsWith('tests/tidy/')) return 'tidy';
   if (/^tests\/e2e\/(compose|deploying|operating)\./.test(file)) return 'compose';
+  // A fake clock would also catch the timers of work that an earlier file has begun in the same process. A mock would outlive its file.
+  if (/useFakeTimers|vi\.mock\(/.test(text)) return 'system';
+  if (file.includes('/small-bounds.') || text.includes('/small-bounds.ts')) return 'smallBounds';
   // The second collects all garbage, which takes long in a process that has run other files.
-  if (file.startsWith('tests/') || file.includes('/disconnected-clients.')) return 'system';
-  // A fake clock would also catch the timers of work that an earlier file has begun in the same process.
-  return text.includes('useFakeTimers') ? 'system' : 'server';
+  return /^tests\/(e2e|faults|manual|processes)\/|\/disconnected-clients\./.test(file) ? 'system' : 'shared';
 }
 
 // Vite runs the modules, since Node cannot run JSX.
 const likeBrowser = { setupFiles: ['web/testing/browser-globals.ts'], experimental: { viteModuleRunner: true } };
+const smallBoundsEnv = { INSTAFACE_TEST_SMALL_BOUNDS: '1' };
 const support = (name: string): string => fileURLToPath(new URL(`tests/support/${name}`, import.meta.url));
 
 export default defineConfig({
@@ -38,15 +41,9 @@ export default defineConfig({
   resolve: { alias: [{ find: /^graphql$/, replacement: import.meta.resolve('graphql') }] },
   test: {
     projects: [
-      {
-        extends: true,
-        test: {
-          name: 'server',
-          include: server,
-          // Loading the modules again for each file would take twice as long as the tests. So these tests leave nothing global behind.
-          isolate: false,
-        },
-      },
+      // Loading and compiling the modules again for each file would take longer than most tests. So these leave nothing global behind.
+      { extends: true, test: { name: 'shared', include: shared, isolate: false } },
+      { extends: true, test: { name: 'small bounds', include: smallBounds, isolate: false, env: smallBoundsEnv } },
       { extends: true, test: { name: 'web', include: web, ...likeBrowser, isolate: false } },
       { extends: true, test: { name: 'mocked web', include: mockedWeb, ...likeBrowser } },
       { extends: true, test: { name: 'tidy', include: tidy } },

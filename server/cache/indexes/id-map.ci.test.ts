@@ -1,18 +1,13 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { bound } from '#server/graph/bound.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { mix } from '#server/graph/mix.ts';
 import { IdMap } from './id-map.ts';
 
 const idOf = (nth: number) => (1 + nth * 4_096 * (nth % 3 === 0 ? 2 ** 20 : 1)) as EntityId;
 
-test.each([
-  { small: '0', ids: 20 },
-  { small: '0', ids: 30_000 },
-  { small: '1', ids: 1_000 },
-])('it agrees with a Map for $ids ids (small bounds: $small)', async ({ small, ids }) => {
-  vi.stubEnv('INSTAFACE_TEST_SMALL_BOUNDS', small).resetModules();
-  const map = new (await import('./id-map.ts')).IdMap();
-  vi.unstubAllEnvs();
+test.each([20, bound(30_000, { small: 1_000 })])('it agrees with a Map for %i ids', (ids) => {
+  const map = new IdMap();
   const model = new Map<EntityId, number>();
   for (let change = 0; change < 90_000; change++) {
     const id = idOf((mix(change) >>> 0) % ids);
