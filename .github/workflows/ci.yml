@@ -46,6 +46,9 @@ jobs:
           dockerd --host "$DOCKER_HOST" >/var/log/dockerd.log 2>&1 &
           timeout 60 sh -c 'until docker info; do sleep 1; done'
       - run: .ci/run "$TIER"
+      - name: Try new seeds of the rules
+        if: env.TIER == 'all'
+        run: RULES_SEED=$((20000 + 300 * GITHUB_RUN_NUMBER)) RULES_SEEDS=300 npm test -- tests/product/rules.test.ts
 
   first-app:
     strategy:

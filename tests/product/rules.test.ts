@@ -3,7 +3,7 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
-import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
+import { scaled } from '#consensus/collections/testing/scale.ts';
 import { at, TestGateway, textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { checkExplainedChange, checkExplanation, checkNamedRights, questionAbout } from './checks/explanations.ts';
 import { ChangeDraws, handles } from './draw/draw-changes.ts';
@@ -33,20 +33,15 @@ import { mutationRequest, queryRequest, typedOperation, withPositions, type Requ
 import { withLongForms } from './site/long-forms.ts';
 
 const { RULES_SEED: chosen, RULES_SEEDS: count } = process.env;
-const seedsFrom = (first: number, usual: number): readonly number[] =>
-  Array.from({ length: Number(count ?? scaled(usual)) }, (_, nth) => first + nth);
+const seedsFrom = (first: number, length: number): readonly number[] => Array.from({ length }, (_, nth) => first + nth);
+/** These have every feature between them. After a change of the draws, choose others by what a run of RULES_SEED prints. */
+const coveringSeeds = [13_000, 12_000, 10_000, 8_000, 7_000, 13_001, 12_001, 10_001, 8_001, 13_002, 13_006, 6_008];
+/** Seeds from each of these on draw further features. */
+const firstSeeds = [4_000, 6_000, 7_000, 8_000, 10_000, 12_000, 13_000];
 const seeds =
   chosen === undefined
-    ? [
-        ...seedsFrom(4_000, 100),
-        ...seedsFrom(6_000, 40),
-        ...seedsFrom(7_000, 40),
-        ...seedsFrom(8_000, 40),
-        ...seedsFrom(10_000, 40),
-        ...seedsFrom(12_000, 40),
-        ...seedsFrom(13_000, 40),
-      ]
-    : seedsFrom(Number(chosen), 100);
+    ? [...new Set([...coveringSeeds, ...firstSeeds.flatMap((first) => seedsFrom(first, scaled(10)))])]
+    : seedsFrom(Number(chosen), Number(count ?? 100));
 
 /** The features that have not decided an answer yet. */
 const unseen = {
@@ -57,7 +52,14 @@ const unseen = {
   forms: new Set(['a long form']),
 };
 
-test.for(seeds)('seed %i', (seed) => play(seed, (app) => app));
+const unseenNames = (): string[] => Object.values(unseen).flatMap((features) => [...features.keys()]);
+
+test.for(seeds)('seed %i', async (seed) => {
+  const before = unseenNames();
+  await play(seed, (app) => app);
+  const added = new Set(before).difference(new Set(unseenNames()));
+  if (chosen !== undefined && added.size > 0) process.stdout.write(`seed ${seed} adds ${[...added].join(', ')}\n`);
+});
 
 /** Lists along paths have no long form, so their seeds run once. */
 const withNamedRights = seeds.filter((seed) => {
@@ -101,14 +103,12 @@ async function play(seed: number, spelled: (app: App) => App): Promise<void> {
   expect((await trial.checkRights()).difference(rights)).toEqual(new Set());
 }
 
-if (isFullLength && chosen === undefined)
+if (chosen === undefined)
   test('each feature of roles and of paths has decided an answer', () => {
-    expect(Object.values(unseen).flatMap((features) => [...features.keys()])).toEqual([]);
+    expect(unseenNames()).toEqual([]);
   });
 
 function noteFeatures(features: typeof unseen.reads, graph: Graph, answerOf: (graph: Graph) => unknown): void {
-  // Only a run of full length asks which features are left.
-  if (!isFullLength) return;
   const answer = features.size > 0 && answerOf(graph);
   for (const [name, without] of features)
     if (!isDeepStrictEqual(answerOf(graph.under(without(graph.app))), answer)) features.delete(name);
