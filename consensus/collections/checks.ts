@@ -1,5 +1,5 @@
 /**
- * Checks of what arrives over a link, to be imported as `is`. A check tells TypeScript which type it has found. So the
+ * Checks of what comes from a link or a file, to be imported as `is`. A check tells TypeScript which type it has found. So the
  * check of a message is made of smaller ones, and the compiler compares it with the type of the message.
  */
 export type Check<Value> = (value: unknown) => value is Value;
@@ -79,4 +79,14 @@ export function variants<const Tag extends string, const Of extends Readonly<Rec
   type Variant = { [Kind in keyof Of]: { readonly [Name in Tag]: Kind } & RecordOf<Of[Kind]> }[keyof Of];
   const checks = new Map<unknown, Check<unknown>>(Object.entries(kinds).map(([kind, each]) => [kind, fields(each)]));
   return (value: unknown): value is Variant => record(value) && checks.get(value[tag])?.(value) === true;
+}
+
+/** The value of the JSON that `read` returns. Null if `read` throws, the JSON is invalid, or the value fails the check. */
+export function parsed<Value>(check: Check<Value>, read: () => string): Value | null {
+  try {
+    const value: unknown = JSON.parse(read());
+    return check(value) ? value : null;
+  } catch {
+    return null;
+  }
 }

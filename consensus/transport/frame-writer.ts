@@ -14,17 +14,12 @@ export type WriteOutcome = 'queued' | 'full' | 'too-large';
 /** Calls `flush` of every writer with new data, a few ticks of the event loop after the first data. */
 export class FlushQueue {
   #writers: FrameWriter[] = [];
-  #scheduled = false;
 
   add(writer: FrameWriter): void {
-    this.#writers.push(writer);
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#flushAfter(gatheredTicks);
+    if (this.#writers.push(writer) === 1) this.#flushAfter(gatheredTicks);
   }
 
   flush(): void {
-    this.#scheduled = false;
     const writers = this.#writers;
     this.#writers = [];
     for (const writer of writers) writer.flush();
@@ -61,9 +56,7 @@ export class FrameWriter {
   write(head: FrameHead, payload: Payload): WriteOutcome {
     if (this.#waitingBytes() >= this.#options.sendBufferBytesMax) return 'full';
     const frame = encodeFrame(head, payload);
-    if (frame.length > this.#options.frameBytesMax) return 'too-large';
-    this.#append(frame);
-    return 'queued';
+    return frame.length > this.#options.frameBytesMax ? 'too-large' : this.writeFrame(frame);
   }
 
   /** Queues a frame that is already encoded. The caller may reuse the buffer. */

@@ -41,10 +41,7 @@ const kindNumbers: ReadonlyMap<FrameKind, number> = new Map(frameKinds.map((kind
 const channelNumbers: ReadonlyMap<Channel, number> = new Map(channels.map((channel, number) => [channel, number]));
 
 /** A frame that was read. The body is `bytes` from `start` to `end`, and is valid only until the handler returns. */
-export interface Frame {
-  readonly kind: FrameKind;
-  readonly channel: Channel;
-  readonly correlation: number;
+export interface Frame extends FrameHead {
   readonly bytes: Buffer;
   readonly start: number;
   readonly end: number;
@@ -95,8 +92,9 @@ export class FrameReader {
   /** The longest frame that is accepted. Raised once, after the peer has authenticated. */
   frameBytesMax: number;
   readonly #onFrame: (frame: Frame) => void;
+  readonly #lengthField = Buffer.alloc(lengthBytes);
   /** A frame that began in an earlier chunk. Its first `#partialBytes` bytes are present. */
-  #partial: Buffer | null = null;
+  #partial = this.#lengthField;
   #partialBytes = 0;
   #stopped = false;
 
@@ -108,54 +106,38 @@ export class FrameReader {
   /** Stops delivering frames, including those in the current chunk. */
   stop(): void {
     this.#stopped = true;
-    this.#partial = null;
+    this.#partial = this.#lengthField;
   }
 
   /** Throws `FrameError` if the bytes are not valid frames. */
   push(chunk: Buffer): void {
-    let offset = this.#partial === null ? 0 : this.#continuePartial(chunk);
-    while (!this.#stopped && chunk.length - offset >= lengthBytes) {
-      const end = offset + lengthBytes + this.#checkedLength(chunk, offset);
-      if (end > chunk.length) break;
-      this.#hand(chunk, offset, end);
-      offset = end;
-    }
-    if (!this.#stopped && offset < chunk.length) this.#hold(chunk, offset);
-  }
-
-  /** Completes the partial frame from the chunk, and returns the number of bytes used. */
-  #continuePartial(chunk: Buffer): number {
-    let offset = 0;
-    while (this.#partial !== null && offset < chunk.length) {
-      const partial = this.#partial;
-      const taken = Math.min(partial.length - this.#partialBytes, chunk.length - offset);
-      chunk.copy(partial, this.#partialBytes, offset, offset + taken);
-      this.#partialBytes += taken;
-      offset += taken;
-      if (this.#partialBytes < partial.length) break;
-      if (partial.length === lengthBytes) this.#growPartial(partial);
+    for (let offset = 0; offset < chunk.length && !this.#stopped;) {
+      const hasLength = this.#partialBytes === 0 && offset + lengthBytes <= chunk.length;
+      const end = hasLength ? offset + lengthBytes + this.#checkedLength(chunk, offset) : Infinity;
+      if (end > chunk.length) offset += this.#collect(chunk, offset);
       else {
-        this.#partial = null;
-        this.#hand(partial, 0, partial.length);
-        break;
+        this.#hand(chunk, offset, end);
+        offset = end;
       }
     }
-    return offset;
   }
 
-  #hold(chunk: Buffer, offset: number): void {
-    const known = chunk.length - offset >= lengthBytes;
-    const size = known ? lengthBytes + this.#checkedLength(chunk, offset) : lengthBytes;
-    // Not allocated from Node's buffer pool, where a large frame would keep other data in memory.
-    this.#partial = Buffer.allocUnsafeSlow(size);
-    this.#partialBytes = chunk.copy(this.#partial, 0, offset);
-  }
-
-  /** The length field is complete: allocates the buffer for the whole frame. */
-  #growPartial(head: Buffer): void {
-    const whole = Buffer.allocUnsafeSlow(lengthBytes + this.#checkedLength(head, 0));
-    head.copy(whole);
-    this.#partial = whole;
+  /** Adds to the partial frame, first its length field and then the rest. Returns the number of bytes used. */
+  #collect(chunk: Buffer, offset: number): number {
+    const partial = this.#partial;
+    const taken = chunk.copy(partial, this.#partialBytes, offset);
+    this.#partialBytes += taken;
+    if (this.#partialBytes < partial.length) return taken;
+    if (partial === this.#lengthField) {
+      // Not allocated from Node's buffer pool, where a large frame would keep other data in memory.
+      this.#partial = Buffer.allocUnsafeSlow(lengthBytes + this.#checkedLength(partial, 0));
+      partial.copy(this.#partial);
+    } else {
+      this.#partial = this.#lengthField;
+      this.#partialBytes = 0;
+      this.#hand(partial, 0, partial.length);
+    }
+    return taken;
   }
 
   #checkedLength(bytes: Buffer, offset: number): number {

@@ -1,4 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
+import * as is from '../collections/checks.ts';
 import type { NodeId } from '../core/types.ts';
 import type { FrameKind } from './frame.ts';
 
@@ -62,102 +63,68 @@ export interface HandshakeFrame {
   readonly body: Buffer;
 }
 
-/** The result of one received frame. The handshake is complete when `peer` is set. */
+/** What one side does next. The handshake is complete when `peer` is set. */
 export interface HandshakeStep {
-  readonly send: HandshakeFrame | null;
-  readonly peer: PeerIdentity | null;
+  readonly send?: HandshakeFrame;
+  readonly expects?: FrameKind;
+  readonly peer?: PeerIdentity;
 }
+
+/** The steps of one side. Each `yield` gives the body of the frame that it expects. */
+type Steps = Generator<HandshakeStep, HandshakeStep, Buffer>;
 
 const proofBytes = 32;
 const nonceBytes = 32;
 const nameLengthMax = 256;
 const nodeIdPattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/;
 
-interface Introduction {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly clusterId: string | null;
-}
+/** One side of a handshake. Has no side effects; throws `HandshakeRefused`. */
+export class Handshake {
+  /** The frame with which the dialling side begins. */
+  readonly hello: HandshakeFrame | undefined;
+  readonly #steps: Steps;
+  #step: HandshakeStep;
 
-/** The side that opened the connection. Has no side effects; throws `HandshakeRefused`. */
-export class DiallerHandshake {
-  readonly #settings: HandshakeSettings;
-  readonly #target: NodeId;
-  readonly #hello: Buffer;
-  #challenge: Buffer | null = null;
-  #acceptor: PeerIdentity | null = null;
-
-  constructor(settings: HandshakeSettings, target: NodeId) {
-    this.#settings = settings;
-    this.#target = target;
-    this.#hello = introduce(settings, target);
-  }
-
-  start(): HandshakeFrame {
-    return { kind: 'hello', body: this.#hello };
+  /** `target` is the node that was dialled, or null on the accepting side. */
+  constructor(settings: HandshakeSettings, target: NodeId | null) {
+    this.#steps = target === null ? accepting(settings) : dialling(settings, target);
+    this.#step = this.#steps.next().value;
+    this.hello = this.#step.send;
   }
 
   receive(kind: FrameKind, body: Buffer): HandshakeStep {
     if (kind === 'refusal') throw refusedByPeer(body);
-    if (kind === 'challenge' && this.#challenge === null) return this.#onChallenge(body);
-    if (kind === 'welcome' && this.#challenge !== null) return this.#onWelcome(body, this.#challenge);
-    throw refuse('MALFORMED', `a dialler does not expect the frame "${kind}" now`);
-  }
-
-  #onChallenge(body: Buffer): HandshakeStep {
-    const introduction = readIntroduction(body);
-    if (introduction.from !== this.#target || introduction.to !== this.#settings.self) {
-      throw refuse('WRONG_TARGET', `dialled ${this.#target}, but ${introduction.from} answered`);
-    }
-    checkCluster(this.#settings, introduction);
-    this.#challenge = Buffer.from(body);
-    this.#acceptor = identityOf(introduction);
-    return { send: { kind: 'proof', body: prove('dial', this.#settings, this.#hello, this.#challenge) }, peer: null };
-  }
-
-  #onWelcome(body: Buffer, challenge: Buffer): HandshakeStep {
-    checkProof(body, prove('accept', this.#settings, this.#hello, challenge));
-    return { send: null, peer: this.#acceptor };
+    if (kind !== this.#step.expects) throw refuse('MALFORMED', `this node does not expect the frame "${kind}" now`);
+    return (this.#step = this.#steps.next(Buffer.from(body)).value);
   }
 }
 
-/** The side that accepted the connection. Has no side effects; throws `HandshakeRefused`. */
-export class AcceptorHandshake {
-  readonly #settings: HandshakeSettings;
-  #hello: Buffer | null = null;
-  #challenge: Buffer | null = null;
-  #dialler: PeerIdentity | null = null;
+function* dialling(settings: HandshakeSettings, target: NodeId): Steps {
+  const hello = introduce(settings, target);
+  const challenge = yield { send: { kind: 'hello', body: hello }, expects: 'challenge' };
+  const { peer, to } = readIntroduction(challenge);
+  if (peer.id !== target || to !== settings.self)
+    throw refuse('WRONG_TARGET', `dialled ${target}, but ${peer.id} answered`);
+  checkCluster(settings, peer);
+  const welcome = yield {
+    send: { kind: 'proof', body: prove('dial', settings, hello, challenge) },
+    expects: 'welcome',
+  };
+  checkProof(welcome, prove('accept', settings, hello, challenge));
+  return { peer };
+}
 
-  constructor(settings: HandshakeSettings) {
-    this.#settings = settings;
-  }
-
-  receive(kind: FrameKind, body: Buffer): HandshakeStep {
-    if (kind === 'refusal') throw refusedByPeer(body);
-    if (kind === 'hello' && this.#hello === null) return this.#onHello(body);
-    if (kind === 'proof' && this.#hello !== null && this.#challenge !== null) {
-      return this.#onProof(body, this.#hello, this.#challenge);
-    }
-    throw refuse('MALFORMED', `an acceptor does not expect the frame "${kind}" now`);
-  }
-
-  #onHello(body: Buffer): HandshakeStep {
-    const introduction = readIntroduction(body);
-    const { self } = this.#settings;
-    if (introduction.to !== self)
-      throw refuse('WRONG_TARGET', `the peer dialled ${introduction.to}, but this is ${self}`);
-    if (introduction.from === self) throw refuse('OWN_ID', `another node has the same id ${self}`);
-    checkCluster(this.#settings, introduction);
-    this.#hello = Buffer.from(body);
-    this.#dialler = identityOf(introduction);
-    this.#challenge = introduce(this.#settings, introduction.from);
-    return { send: { kind: 'challenge', body: this.#challenge }, peer: null };
-  }
-
-  #onProof(body: Buffer, hello: Buffer, challenge: Buffer): HandshakeStep {
-    checkProof(body, prove('dial', this.#settings, hello, challenge));
-    return { send: { kind: 'welcome', body: prove('accept', this.#settings, hello, challenge) }, peer: this.#dialler };
-  }
+function* accepting(settings: HandshakeSettings): Steps {
+  const { self } = settings;
+  const hello = yield { expects: 'hello' };
+  const { peer, to } = readIntroduction(hello);
+  if (to !== self) throw refuse('WRONG_TARGET', `the peer dialled ${to}, but this is ${self}`);
+  if (peer.id === self) throw refuse('OWN_ID', `another node has the same id ${self}`);
+  checkCluster(settings, peer);
+  const challenge = introduce(settings, peer.id);
+  const proof = yield { send: { kind: 'challenge', body: challenge }, expects: 'proof' };
+  checkProof(proof, prove('dial', settings, hello, challenge));
+  return { send: { kind: 'welcome', body: prove('accept', settings, hello, challenge) }, peer };
 }
 
 /** Tells the other side why it was refused. Contains only the code and its explanation. */
@@ -175,23 +142,13 @@ function refuse(code: (typeof handshakeRefusals)[number], message: string): Hand
   return new HandshakeRefused({ code, message, byPeer: false });
 }
 
-function introduce(settings: HandshakeSettings, to: NodeId): Buffer {
-  return Buffer.from(
-    JSON.stringify({
-      from: settings.self,
-      to,
-      cluster: settings.clusterId,
-      nonce: settings.nonce.toString('base64'),
-    }),
-  );
+function introduce({ clusterId, nonce, self }: HandshakeSettings, to: NodeId): Buffer {
+  return Buffer.from(JSON.stringify({ from: self, to, cluster: clusterId, nonce: nonce.toString('base64') }));
 }
 
-function checkCluster(settings: HandshakeSettings, introduction: Introduction): void {
-  if (!isForeignCluster(settings.clusterId, introduction.clusterId)) return;
-  throw refuse(
-    'WRONG_CLUSTER',
-    `${introduction.from} belongs to cluster ${introduction.clusterId}, but ${settings.self} to cluster ${settings.clusterId}`,
-  );
+function checkCluster({ clusterId, self }: HandshakeSettings, peer: PeerIdentity): void {
+  if (!isForeignCluster(clusterId, peer.clusterId)) return;
+  throw refuse('WRONG_CLUSTER', `${peer.id} belongs to cluster ${peer.clusterId}, but ${self} to cluster ${clusterId}`);
 }
 
 function prove(label: 'dial' | 'accept', settings: HandshakeSettings, hello: Buffer, challenge: Buffer): Buffer {
@@ -210,10 +167,6 @@ function checkProof(given: Buffer, expected: Buffer): void {
   throw refuse('WRONG_SECRET', 'the other side does not prove that it holds the cluster secret');
 }
 
-function identityOf(introduction: Introduction): PeerIdentity {
-  return { id: introduction.from, clusterId: introduction.clusterId };
-}
-
 function refusedByPeer(body: Buffer): HandshakeRefused {
   const fields = readFields(body);
   const code = isName(fields['code']) ? fields['code'] : 'MALFORMED';
@@ -221,7 +174,7 @@ function refusedByPeer(body: Buffer): HandshakeRefused {
   return new HandshakeRefused({ code, message: `refused by the other side: ${message}`, byPeer: true });
 }
 
-function readIntroduction(body: Buffer): Introduction {
+function readIntroduction(body: Buffer): { readonly peer: PeerIdentity; readonly to: NodeId } {
   const { from, to, cluster, nonce } = readFields(body);
   if (!isNodeId(from) || !isNodeId(to))
     throw refuse('MALFORMED', 'node ids are 1 to 64 letters, digits, ".", "_", "-"');
@@ -229,18 +182,13 @@ function readIntroduction(body: Buffer): Introduction {
   if (typeof nonce !== 'string' || Buffer.from(nonce, 'base64').length !== nonceBytes) {
     throw refuse('MALFORMED', `a nonce is ${nonceBytes} bytes in base64`);
   }
-  return { from, to, clusterId: cluster };
+  return { peer: { id: from, clusterId: cluster }, to };
 }
 
 function readFields(body: Buffer): Readonly<Record<string, unknown>> {
-  let value: unknown;
-  try {
-    value = JSON.parse(body.toString('utf8'));
-  } catch {
-    throw refuse('MALFORMED', 'the body is not valid JSON');
-  }
-  if (typeof value !== 'object' || value === null) throw refuse('MALFORMED', 'the body is not an object');
-  return value as Record<string, unknown>;
+  const fields = is.parsed(is.record, () => body.toString('utf8'));
+  if (fields === null) throw refuse('MALFORMED', 'the body is not a JSON object');
+  return fields;
 }
 
 function isNodeId(value: unknown): value is NodeId {

@@ -7,6 +7,7 @@ import type { PeerIdentity } from './handshake.ts';
 import { acceptorFor } from './sockets.ts';
 
 export interface InboundLinksOptions extends LinkParts {
+  readonly server: Server;
   readonly onOpen: (from: NodeId, connection: Connection) => void;
   readonly onFrame: (from: NodeId, connection: Connection, frame: Frame) => void;
   readonly onClosed: (from: NodeId, reason: CloseReason) => void;
@@ -18,10 +19,8 @@ const unaskedPong = frameOf({ kind: 'pong', channel: 'monitor', correlation: 0 }
 export class InboundLinks {
   readonly #options: InboundLinksOptions;
   readonly #accept: ReturnType<typeof acceptorFor>;
-  readonly #events: ConnectionEvents;
   /** Sockets that are not authenticated yet, oldest first, each with its deadline. */
   readonly #strangers = new Map<Socket, NodeJS.Timeout>();
-  readonly #origins = new Map<Connection, { readonly raw: Socket; readonly remote: string }>();
   readonly #peers = new Map<NodeId, Connection>();
   /** A node that is refused dials again about every second. */
   readonly #refusals = new LogPauses();
@@ -32,20 +31,11 @@ export class InboundLinks {
     this.#accept = acceptorFor(options.tls, (remote, code) =>
       this.#logRefusal(remote, { code, message: 'the certificate of the peer is refused' }),
     );
-    this.#events = {
-      onOpen: (connection, peer) => this.#onOpen(connection, peer),
-      onFrame: (connection, frame) => {
-        if (connection.peer !== null) this.#options.onFrame(connection.peer.id, connection, frame);
-      },
-      onClosed: (connection, reason) => this.#onClosed(connection, reason),
-    };
+    options.server.on('connection', (raw) => this.#onSocket(raw));
   }
 
-  onSocket(raw: Socket): void {
-    if (this.#stopped) {
-      raw.destroy();
-      return;
-    }
+  #onSocket(raw: Socket): void {
+    if (this.#stopped) return void raw.destroy();
     // With TLS, errors of the raw socket appear here too. They can be ignored, because the close event follows.
     raw.on('error', () => {});
     this.#admit(raw);
@@ -53,9 +43,12 @@ export class InboundLinks {
     const remote = raw.remoteAddress ?? 'unknown';
     this.#accept(raw, (socket) => {
       const { limits, queue, self } = this.#options;
-      const connection = new Connection(socket, null, { self: self(), limits, queue, events: this.#events });
-      this.#origins.set(connection, { raw, remote });
-      connection.begin();
+      const events: ConnectionEvents = {
+        onOpen: (connection, peer) => this.#onOpen(connection, peer, raw),
+        onFrame: (connection, frame) => connection.peer && this.#options.onFrame(connection.peer.id, connection, frame),
+        onClosed: (connection, reason) => this.#onClosed(connection, reason, remote),
+      };
+      new Connection(socket, null, { self: self(), limits, queue, events }).begin();
     });
   }
 
@@ -77,13 +70,10 @@ export class InboundLinks {
     }
   }
 
-  stop(server: Server): void {
+  stop(): void {
     this.#stopped = true;
-    server.close();
-    for (const [socket, deadline] of this.#strangers) {
-      clearTimeout(deadline);
-      socket.destroy();
-    }
+    this.#options.server.close();
+    for (const socket of this.#strangers.keys()) this.#dismiss(socket);
     for (const connection of this.#peers.values()) {
       connection.close({ code: 'STOPPED', message: 'this node is stopping' });
     }
@@ -115,14 +105,12 @@ export class InboundLinks {
   }
 
   #forget(raw: Socket): void {
-    const deadline = this.#strangers.get(raw);
-    if (deadline !== undefined) clearTimeout(deadline);
+    clearTimeout(this.#strangers.get(raw));
     this.#strangers.delete(raw);
   }
 
-  #onOpen(connection: Connection, peer: PeerIdentity): void {
-    const origin = this.#origins.get(connection);
-    if (origin !== undefined) this.#forget(origin.raw);
+  #onOpen(connection: Connection, peer: PeerIdentity, raw: Socket): void {
+    this.#forget(raw);
     const earlier = this.#peers.get(peer.id);
     if (earlier === undefined && this.#peers.size >= this.#options.limits.inboundPeersMax) {
       connection.refuse({ code: 'TOO_MANY_PEERS', message: `${this.#peers.size} other nodes are already connected` });
@@ -135,14 +123,9 @@ export class InboundLinks {
     this.#options.onOpen(peer.id, connection);
   }
 
-  #onClosed(connection: Connection, reason: CloseReason): void {
-    const remote = this.#origins.get(connection)?.remote ?? 'unknown';
-    this.#origins.delete(connection);
-    const peer = connection.peer;
-    if (peer === null) {
-      this.#logRefusal(remote, reason);
-      return;
-    }
+  #onClosed(connection: Connection, reason: CloseReason, remote: string): void {
+    const { peer } = connection;
+    if (peer === null) return this.#logRefusal(remote, reason);
     if (this.#peers.get(peer.id) !== connection) return;
     this.#peers.delete(peer.id);
     if (!this.#stopped) this.#options.log.info({ peer: peer.id, code: reason.code }, 'link from a peer closed');

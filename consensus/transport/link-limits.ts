@@ -1,48 +1,35 @@
 import { growingPauseMs } from '#consensus/collections/retry.ts';
 
 /** All limits of the links of one node. Sizes are those of encoded frames. */
-export interface LinkLimits {
+export const defaultLinkLimits = {
   /**
    * The longest frame that is sent or accepted, including its header. A peer that announces a longer one is
    * disconnected.
    */
-  readonly frameBytesMax: number;
+  frameBytesMax: 16 * 1024 * 1024,
   /** Data that may wait for one peer. Beyond it messages are dropped, so at most this plus one frame is held. */
-  readonly sendBufferBytesMax: number;
+  sendBufferBytesMax: 32 * 1024 * 1024,
   /** Time from connecting or accepting to the end of the handshake, including TLS. */
-  readonly handshakeTimeoutMs: number;
+  handshakeTimeoutMs: 3_000,
   /**
    * Accepted sockets that are not authenticated yet. Beyond this the oldest socket of the address with the most sockets
    * is closed.
    */
-  readonly handshakesMax: number;
-  /** Authenticated connections from other nodes. */
-  readonly inboundPeersMax: number;
-  /** Requests of this node that are waiting for an answer, for all peers together. */
-  readonly pendingRequestsMax: number;
-  /** Requests of other nodes that are being handled, for all peers together. */
-  readonly servedRequestsMax: number;
-  readonly pingIntervalMs: number;
-  /** A connection is closed after this many consecutive pings without any received data. */
-  readonly silentPingsMax: number;
-  /** The first pause before dialling again. It doubles up to `redialMsMax`. */
-  readonly redialMsMin: number;
-  readonly redialMsMax: number;
-}
-
-export const defaultLinkLimits: LinkLimits = Object.freeze({
-  frameBytesMax: 16 * 1024 * 1024,
-  sendBufferBytesMax: 32 * 1024 * 1024,
-  handshakeTimeoutMs: 3_000,
   handshakesMax: 64,
+  /** Authenticated connections from other nodes. */
   inboundPeersMax: 256,
+  /** Requests of this node that are waiting for an answer, for all peers together. */
   pendingRequestsMax: 65_536,
+  /** Requests of other nodes that are being handled, for all peers together. */
   servedRequestsMax: 16_384,
   pingIntervalMs: 1_000,
+  /** A connection is closed after this many consecutive pings without any received data. */
   silentPingsMax: 10,
+  /** The first pause before dialling again. It doubles up to `redialMsMax`. */
   redialMsMin: 20,
   redialMsMax: 500,
-});
+};
+export type LinkLimits = Readonly<typeof defaultLinkLimits>;
 
 /** Limit until the handshake is complete: an unauthenticated peer needs no larger frames. */
 export const handshakeFrameBytesMax = 4_096;

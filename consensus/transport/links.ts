@@ -33,9 +33,7 @@ export interface LinkState {
  * Why a request got no answer. `unsent`: it never left, so it had no effect. For the other kinds it may have had an
  * effect.
  */
-export interface RequestFailure {
-  readonly kind: 'unsent' | 'timeout' | 'closed';
-}
+export type RequestFailure = 'unsent' | 'timeout' | 'closed';
 
 /**
  * One long-lived connection per pair of nodes and direction. Messages are sent in the order of `send`. If a connection
@@ -62,20 +60,13 @@ export interface Links {
   close(): Promise<void>;
 }
 
-/** Codes of requests that no handler answered. An error thrown by a handler keeps its own code. */
-const linkErrorCodes = {
-  unsent: 'LINK_UNSENT',
-  timeout: 'LINK_TIMEOUT',
-  closed: 'LINK_CLOSED',
-} as const;
-
 /**
  * Why a request over a link failed. With kind `answered`, the handler on the other side failed, and `code`, message and
  * `details` come from it. All other kinds are a `RequestFailure`. Only `unsent` guarantees that the request had no
  * effect.
  */
 export class LinkError extends Error {
-  readonly kind: RequestFailure['kind'] | 'answered';
+  readonly kind: RequestFailure | 'answered';
   readonly code: string;
   /** The field `details` of the other side's error. Undefined for all other kinds. */
   readonly details: unknown;
@@ -87,15 +78,13 @@ export class LinkError extends Error {
     this.code = fields.code;
     this.details = fields.details;
   }
-
-  /** The failure as defined by the `Links` interface. Null if the other side answered. */
-  get failure(): RequestFailure | null {
-    return this.kind === 'answered' ? null : { kind: this.kind };
-  }
 }
 
+/** Codes of requests that no handler answered. An error thrown by a handler keeps its own code. */
+const linkErrorCodes = { unsent: 'LINK_UNSENT', timeout: 'LINK_TIMEOUT', closed: 'LINK_CLOSED' } as const;
+
 /** An error for a request without an answer. `reason` completes the text "request to n2: …". */
-export function requestFailed(kind: RequestFailure['kind'], to: string, reason: string): LinkError {
+export function requestFailed(kind: RequestFailure, to: string, reason: string): LinkError {
   return new LinkError({ kind, code: linkErrorCodes[kind], message: `request to ${to}: ${reason}` });
 }
 

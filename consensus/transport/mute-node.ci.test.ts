@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { NodeId } from '../core/types.ts';
 import { FrameReader, frameOf } from './frame.ts';
-import { AcceptorHandshake } from './handshake.ts';
+import { Handshake } from './handshake.ts';
 import type { Address } from './sockets.ts';
 import { isOpen, n1, n2, openTestLinks, until, untilOpen } from './testing/test-links.ts';
 
@@ -15,14 +15,14 @@ async function muteNode(self: NodeId): Promise<Address> {
   const server = createServer((socket) => {
     sockets.add(socket);
     const settings = { self, clusterId: 'cluster-a', secret: 'the secret' };
-    const handshake = new AcceptorHandshake({ ...settings, nonce: randomBytes(32), channelBinding: Buffer.alloc(0) });
+    const handshake = new Handshake({ ...settings, nonce: randomBytes(32), channelBinding: Buffer.alloc(0) }, null);
     const reader = new FrameReader({
       frameBytesMax: 4_096,
       onFrame: (frame) => {
         const step = handshake.receive(frame.kind, frame.bytes.subarray(frame.start, frame.end));
         const head = { channel: 'raft', correlation: 0 } as const;
-        if (step.send !== null) socket.write(frameOf({ kind: step.send.kind, ...head }, step.send.body));
-        if (step.peer === null) return;
+        if (step.send !== undefined) socket.write(frameOf({ kind: step.send.kind, ...head }, step.send.body));
+        if (step.peer === undefined) return;
         reader.stop();
         socket.pause();
       },

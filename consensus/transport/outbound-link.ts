@@ -23,39 +23,24 @@ export class OutboundLink {
   readonly to: NodeId;
   readonly address: Address;
   roundTripMs: number | null = null;
+  /** The connection if it is open, else null. */
+  open: Connection | null = null;
+  /** The code of the last failed attempt to open this link, which is logged only once. Null while it is open or if it was never tried. */
+  failure: string | null = null;
   readonly #options: OutboundLinkOptions;
-  readonly #events: ConnectionEvents;
   #connection: Connection | null = null;
-  #open: Connection | null = null;
   #openedAtMs = 0;
   #attempt = 0;
-  #timer: NodeJS.Timeout | null = null;
+  #timer: NodeJS.Timeout | undefined;
   #stopped = false;
   #pingNumber = 0;
   #pingSentAtMs = 0;
-  /** The last failure that was logged, so that a peer that stays unreachable is logged once and not at every attempt. */
-  #reported: string | null = null;
 
   constructor(options: OutboundLinkOptions) {
     this.to = options.to;
     this.address = options.address;
     this.#options = options;
-    this.#events = {
-      onOpen: (connection) => this.#onOpen(connection),
-      onFrame: (connection, frame) => this.#onFrame(connection, frame),
-      onClosed: (connection, reason) => this.#onClosed(connection, reason),
-    };
     this.#dial();
-  }
-
-  /** The connection if it is open, else null. */
-  get open(): Connection | null {
-    return this.#open;
-  }
-
-  /** The code of the last failed attempt to open this link. Null while it is open or if it was never tried. */
-  get failure(): string | null {
-    return this.#reported;
   }
 
   /** The peer has just connected to this node, so it is reachable: dial now instead of after the pause. */
@@ -66,7 +51,7 @@ export class OutboundLink {
 
   /** Called every `pingIntervalMs`. Detects a peer whose machine vanished without closing its connection. */
   ping(): void {
-    const connection = this.#open;
+    const connection = this.open;
     if (connection === null) return;
     if (connection.silentPings >= this.#options.limits.silentPingsMax) {
       connection.close({ code: 'SILENT', message: `no data after ${connection.silentPings} pings` });
@@ -82,38 +67,39 @@ export class OutboundLink {
   /** Stops permanently. */
   stop(reason: CloseReason): void {
     this.#stopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    if (this.#open !== null) this.#open.closeAfterWrites(reason);
+    clearTimeout(this.#timer);
+    if (this.open !== null) this.open.closeAfterWrites(reason);
     else this.#connection?.close(reason);
   }
 
   #dial(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    clearTimeout(this.#timer);
     const { limits, queue, self, tls } = this.#options;
-    let connection: Connection | null = null;
     let socket: Socket;
     try {
-      socket = dial(this.address, tls(), () => connection?.begin());
+      socket = dial(this.address, tls(), () => connection.begin());
     } catch (error) {
       // The address or certificate is invalid. Retry, since it may be corrected in the meantime.
       this.#redial({ code: 'BAD_ADDRESS', message: error instanceof Error ? error.message : String(error) });
       return;
     }
-    connection = new Connection(socket, this.to, { self: self(), limits, queue, events: this.#events });
+    const events: ConnectionEvents = {
+      onOpen: () => this.#onOpen(connection),
+      onFrame: (_, frame) => this.#onFrame(connection, frame),
+      onClosed: (_, reason) => this.#onClosed(connection, reason),
+    };
+    const connection = new Connection(socket, this.to, { self: self(), limits, queue, events });
     this.#connection = connection;
-    const dialled = connection;
     this.#timer = setTimeout(() => {
-      dialled.close({ code: 'HANDSHAKE_TIMEOUT', message: `no handshake within ${limits.handshakeTimeoutMs} ms` });
+      connection.close({ code: 'HANDSHAKE_TIMEOUT', message: `no handshake within ${limits.handshakeTimeoutMs} ms` });
     }, limits.handshakeTimeoutMs);
   }
 
   #onOpen(connection: Connection): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
-    this.#open = connection;
+    clearTimeout(this.#timer);
+    this.open = connection;
     this.#openedAtMs = performance.now();
-    this.#reported = null;
+    this.failure = null;
     this.#options.log.info({ peer: this.to, address: this.address }, 'link to a peer is open');
     this.ping();
   }
@@ -129,9 +115,9 @@ export class OutboundLink {
   }
 
   #onClosed(connection: Connection, reason: CloseReason): void {
-    const wasOpen = this.#open === connection;
+    const wasOpen = this.open === connection;
     this.#connection = null;
-    this.#open = null;
+    this.open = null;
     this.roundTripMs = null;
     if (wasOpen) {
       if (performance.now() - this.#openedAtMs >= settledMs) this.#attempt = 0;
@@ -142,11 +128,10 @@ export class OutboundLink {
   }
 
   #redial(failure: CloseReason | null): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
+    clearTimeout(this.#timer);
     if (this.#stopped) return;
-    if (failure !== null && failure.code !== this.#reported) {
-      this.#reported = failure.code;
+    if (failure !== null && failure.code !== this.failure) {
+      this.failure = failure.code;
       const fields = { peer: this.to, address: this.address, code: failure.code, reason: failure.message };
       this.#options.log.warn(fields, 'a peer cannot be reached; trying again');
     }

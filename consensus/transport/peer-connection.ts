@@ -5,16 +5,8 @@ import { type LinkTls, channelBindingOf } from './sockets.ts';
 import type { LinkLog, Payload } from './links.ts';
 import { FrameError, FrameReader, frameOf, type Frame, type FrameHead } from './frame.ts';
 import { FrameWriter, type FlushQueue, type WriteOutcome } from './frame-writer.ts';
-import {
-  AcceptorHandshake,
-  DiallerHandshake,
-  HandshakeRefused,
-  refusalFrame,
-  type HandshakeFrame,
-  type HandshakeSettings,
-  type HandshakeStep,
-  type PeerIdentity,
-} from './handshake.ts';
+import { Handshake, HandshakeRefused, refusalFrame } from './handshake.ts';
+import type { HandshakeFrame, HandshakeSettings, HandshakeStep, PeerIdentity } from './handshake.ts';
 import { handshakeFrameBytesMax, type LinkLimits } from './link-limits.ts';
 
 /** Why a connection closed. The code is stable; the message is for people. */
@@ -55,8 +47,6 @@ export interface LinkParts extends Pick<ConnectionOptions, 'limits' | 'queue'> {
 /** Time that a peer has to read the last data before this side closes the socket. */
 const lastWordMs = 1_000;
 
-const emptyHead = { channel: 'raft', correlation: 0 } as const;
-
 /** One authenticated stream of frames over one socket, on either side. Errors of the socket are handled here. */
 export class Connection {
   /** This node's cluster id as the other side knows it. Changes once, from null, when this node is founded. */
@@ -69,7 +59,7 @@ export class Connection {
   readonly #reader: FrameReader;
   readonly #writer: FrameWriter;
   readonly #target: NodeId | null;
-  #handshake: DiallerHandshake | AcceptorHandshake | null = null;
+  #handshake: Handshake | null = null;
   #peer: PeerIdentity | null = null;
   #closed = false;
 
@@ -92,10 +82,6 @@ export class Connection {
     return this.#peer;
   }
 
-  get isClosed(): boolean {
-    return this.#closed;
-  }
-
   /** Whether any data has arrived since the last call, including part of a frame. */
   hasReceivedMore(): boolean {
     const before = this.#countedBytes;
@@ -111,13 +97,8 @@ export class Connection {
     if (this.#closed) return;
     const binding = channelBindingOf(this.#socket);
     const settings = { ...this.#options.self, nonce: randomBytes(32), channelBinding: binding };
-    if (this.#target === null) {
-      this.#handshake = new AcceptorHandshake(settings);
-    } else {
-      const dialler = new DiallerHandshake(settings, this.#target);
-      this.#handshake = dialler;
-      this.#sendNow(dialler.start());
-    }
+    this.#handshake = new Handshake(settings, this.#target);
+    if (this.#handshake.hello) this.#sendNow(this.#handshake.hello);
   }
 
   write(head: FrameHead, payload: Payload): WriteOutcome {
@@ -137,10 +118,7 @@ export class Connection {
   refuse(reason: CloseReason): void {
     if (this.#closed) return;
     this.#sendNow(refusalFrame(reason));
-    this.#end(reason, () => {
-      this.#socket.setTimeout(lastWordMs, () => this.#socket.destroy());
-      this.#socket.end(() => this.#socket.destroy());
-    });
+    this.closeAfterWrites(reason);
   }
 
   close(reason: CloseReason): void {
@@ -194,8 +172,8 @@ export class Connection {
       if (!(error instanceof HandshakeRefused)) throw error;
       return error.byPeer ? this.close(error) : this.refuse(error);
     }
-    if (step.send !== null) this.#sendNow(step.send);
-    if (step.peer === null) return;
+    if (step.send) this.#sendNow(step.send);
+    if (step.peer === undefined) return;
     this.#handshake = null;
     this.#peer = step.peer;
     this.#reader.frameBytesMax = this.#options.limits.frameBytesMax;
@@ -204,7 +182,7 @@ export class Connection {
 
   /** Frames of the handshake are sent without waiting for the end of the tick. */
   #sendNow(frame: HandshakeFrame): void {
-    this.#writer.writeFrame(frameOf({ kind: frame.kind, ...emptyHead }, frame.body));
+    this.#writer.writeFrame(frameOf({ kind: frame.kind, channel: 'raft', correlation: 0 }, frame.body));
     this.#writer.flush();
   }
 

@@ -50,15 +50,6 @@ export class PendingRequests {
     });
   }
 
-  /** Accepts an answer only from the node that was asked. Late and unknown answers are dropped. */
-  resolve(from: NodeId, correlation: number, payload: Payload): void {
-    this.#take(from, correlation)?.resolve(payload);
-  }
-
-  reject(from: NodeId, correlation: number, error: LinkError): void {
-    this.#take(from, correlation)?.reject(error);
-  }
-
   /** A connection to or from this peer closed. It is unknown whether its requests arrived, and answers may be lost. */
   closeAll(peer: NodeId | null, reason: string): void {
     for (const [correlation, pending] of this.#pending) {
@@ -82,7 +73,8 @@ export class PendingRequests {
     return nextMs;
   }
 
-  #take(from: NodeId, correlation: number): Pending | undefined {
+  /** Gives the request that an answer is for, if it comes from the node that was asked. Late and unknown answers find none. */
+  take(from: NodeId, correlation: number): Pending | undefined {
     const pending = this.#pending.get(correlation);
     if (pending === undefined || pending.to !== from) return undefined;
     this.#pending.delete(correlation);
@@ -124,51 +116,33 @@ export class ServedRequests {
     this.#handlers.set(channel, handler);
   }
 
-  serve(request: ServedRequest): void {
-    const handler = this.#handlers.get(request.channel);
-    if (handler === undefined) {
-      this.#fail(request, { code: 'NO_HANDLER', message: `this node has no handler for ${request.channel}` });
-      return;
-    }
+  async serve(request: ServedRequest): Promise<void> {
+    const { channel, correlation, from, payload } = request;
+    const handler = this.#handlers.get(channel);
+    if (handler === undefined)
+      return this.#fail(request, { code: 'NO_HANDLER', message: `this node has no handler for ${channel}` });
     if (this.#count >= this.#countMax) {
-      this.#fail(request, {
-        code: 'OVERLOADED',
-        message: `${this.#count} requests of other nodes are already being handled`,
-      });
-      return;
+      const message = `${this.#count} requests of other nodes are already being handled`;
+      return this.#fail(request, { code: 'OVERLOADED', message });
     }
+    let answer: Payload;
     this.#count += 1;
-    started(handler, request).then(
-      (answer) => this.#answer(request, answer),
-      (error: unknown) => {
-        this.#count -= 1;
-        // A failed assertion must stop the node. Sending it as an answer would hide it.
-        if (error instanceof Error && error.name === 'AssertionFailed') throw error;
-        this.#fail(request, error);
-      },
-    );
-  }
-
-  #answer(request: ServedRequest, answer: Payload): void {
-    this.#count -= 1;
-    const head = { kind: 'response', channel: request.channel, correlation: request.correlation } as const;
-    const outcome = this.#sendAnswer(request.from, head, answer);
-    if (outcome !== 'too-large') return;
-    this.#fail(request, { code: 'TOO_LARGE', message: 'the answer is larger than a frame may be' });
+    try {
+      answer = await handler(from, payload);
+    } catch (error) {
+      // A failed assertion must stop the node. Sending it as an answer would hide it.
+      if (error instanceof Error && error.name === 'AssertionFailed') throw error;
+      return this.#fail(request, error);
+    } finally {
+      this.#count -= 1;
+    }
+    if (this.#sendAnswer(from, { kind: 'response', channel, correlation }, answer) === 'too-large')
+      this.#fail(request, { code: 'TOO_LARGE', message: 'the answer is larger than a frame may be' });
   }
 
   #fail(request: ServedRequest, error: unknown): void {
     const head = { kind: 'failure', channel: request.channel, correlation: request.correlation } as const;
     this.#sendAnswer(request.from, head, failurePayload(error));
-  }
-}
-
-/** An error thrown before the handler returns a promise is treated like a rejection. */
-function started(handler: RequestHandler, request: ServedRequest): Promise<Payload> {
-  try {
-    return handler(request.from, request.payload);
-  } catch (error) {
-    return Promise.reject(error);
   }
 }
 

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer, connect as connectTcp, isIP, type AddressInfo, type Server, type Socket } from 'node:net';
 import { TLSSocket, connect as connectTls, createServer as createTlsServer } from 'node:tls';
 
@@ -25,12 +26,11 @@ class ListenFailed extends Error {
   }
 }
 
-/** Starts listening. `onSocket` receives raw sockets, which `acceptorFor` makes ready for frames. */
-export async function listen(address: Address, onSocket: (socket: Socket) => void): Promise<Server> {
-  const server = createServer({ noDelay: true }, onSocket);
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => reject(new ListenFailed(address, error)));
-    server.listen({ host: address.host, port: address.port }, () => resolve());
+/** Starts listening. The server emits raw sockets, which `acceptorFor` makes ready for frames. */
+export async function listen(address: Address): Promise<Server> {
+  const server = createServer({ noDelay: true }).listen({ host: address.host, port: address.port });
+  await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
+    throw new ListenFailed(address, error);
   });
   // Later errors of a listening socket, such as too many open files, affect only one accepted connection.
   server.on('error', () => {});

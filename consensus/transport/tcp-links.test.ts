@@ -67,7 +67,7 @@ describe('requests', () => {
       Promise.reject(Object.assign(new Error('is behind'), { code: 'DATABASE_BEHIND', details: { index: 7 } })),
     );
     const failure = await failureOf(a.request(n2, 'fill', null, { timeoutMs: 5_000 }));
-    expect(failure).toMatchObject({ kind: 'answered', code: 'DATABASE_BEHIND', details: { index: 7 }, failure: null });
+    expect(failure).toMatchObject({ kind: 'answered', code: 'DATABASE_BEHIND', details: { index: 7 } });
     expect(failure.message).toContain('is behind');
     b.onRequest('fill', () => {
       throw new Error('before any promise');
@@ -81,7 +81,7 @@ describe('requests', () => {
     let answer: (value: unknown) => void = () => {};
     b.onRequest('forward', () => new Promise((resolve) => (answer = resolve)));
     const failure = await failureOf(a.request(n2, 'forward', 1, { timeoutMs: 30 }));
-    expect(failure).toMatchObject({ kind: 'timeout', failure: { kind: 'timeout' } });
+    expect(failure).toMatchObject({ kind: 'timeout' });
     answer('late');
     b.onRequest('forward', async () => 'in time');
     expect(await a.request(n2, 'forward', 2, { timeoutMs: 5_000 })).toBe('in time');
@@ -97,7 +97,7 @@ describe('requests', () => {
     const failure = failureOf(a.request(n2, 'forward', 1, { timeoutMs: 60_000 }));
     await until(() => arrived, 'the request arrived');
     await b.close();
-    expect(await failure).toMatchObject({ kind: 'closed', failure: { kind: 'closed' } });
+    expect(await failure).toMatchObject({ kind: 'closed' });
   });
 
   it('fail as unsent if they never left', async () => {

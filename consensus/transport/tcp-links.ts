@@ -1,6 +1,6 @@
 import type { Server } from 'node:net';
 import type { NodeId } from '../core/types.ts';
-import type { LinkParts, CloseReason, Connection, Self } from './peer-connection.ts';
+import type { LinkParts, CloseReason, Connection } from './peer-connection.ts';
 import { frameOf, decodePayload, type Frame, type FrameHead } from './frame.ts';
 import { FlushQueue, type WriteOutcome } from './frame-writer.ts';
 import { isForeignCluster } from './handshake.ts';
@@ -43,14 +43,9 @@ const loopback = /^(localhost|127(\.\d{1,3}){3}|::1|::ffff:127(\.\d{1,3}){3})$/i
  */
 export async function openLinks(options: TcpLinksOptions): Promise<TcpLinks> {
   for (const address of [options.listen, ...options.peers.values()]) checkSecrecy(options, address);
-  let links: TcpLinks | null = null;
-  const server = await listen(options.listen, (socket) => {
-    if (links === null) socket.destroy();
-    else links.onSocket(socket);
-  });
+  const server = await listen(options.listen);
   try {
-    links = new TcpLinks(options, server);
-    return links;
+    return new TcpLinks(options, server);
   } catch (error) {
     // For example because of an invalid certificate.
     server.close();
@@ -97,14 +92,15 @@ export class TcpLinks implements Links {
       this.#write(to, head, payload),
     );
     this.#parts = {
-      self: () => this.#introduction(),
-      tls: options.tls ?? noTls,
+      self: () => ({ self: options.self, clusterId: options.clusterId(), secret: options.secret }),
+      tls: options.tls ?? (() => null),
       limits: this.#limits,
       queue: this.#queue,
       log: options.log,
     };
     this.#inbound = new InboundLinks({
       ...this.#parts,
+      server,
       onOpen: (from) => this.#onInboundOpen(from),
       onFrame: (from, connection, frame) => this.#onFrame(from, connection, frame),
       onClosed: (from, reason) => this.#onClosed(from, reason),
@@ -116,10 +112,6 @@ export class TcpLinks implements Links {
   /** The address on which this node listens, with the actual port if port 0 was requested. */
   address(): Address {
     return this.#address;
-  }
-
-  onSocket(...[socket]: Parameters<InboundLinks['onSocket']>): void {
-    this.#inbound.onSocket(socket);
   }
 
   send(to: NodeId, channel: Channel, payload: Payload): boolean {
@@ -166,7 +158,8 @@ export class TcpLinks implements Links {
     if (address !== null && present?.address.host === address.host && present.address.port === address.port) return;
     this.#outbound.delete(id);
     present?.stop({ code: 'ADDRESS_CHANGED', message: 'the peer was removed or its address changed' });
-    if (address !== null) this.#outbound.set(id, this.#openOutbound(id, address));
+    const onClosed = (reason: CloseReason): void => this.#onClosed(id, reason);
+    if (address !== null) this.#outbound.set(id, new OutboundLink({ ...this.#parts, to: id, address, onClosed }));
   }
 
   setCut(to: NodeId, cut: boolean): void {
@@ -203,23 +196,9 @@ export class TcpLinks implements Links {
     this.#queue.flush();
     const closed = new Promise<void>((resolve) => this.#server.once('close', () => resolve()));
     for (const link of this.#outbound.values()) link.stop({ code: 'STOPPED', message: 'this node is stopping' });
-    this.#inbound.stop(this.#server);
+    this.#inbound.stop();
     this.#pending.closeAll(null, 'this node is stopping');
     await closed;
-  }
-
-  #introduction(): Self {
-    const { clusterId, secret } = this.#options;
-    return { self: this.self, clusterId: clusterId(), secret };
-  }
-
-  #openOutbound(to: NodeId, address: Address): OutboundLink {
-    return new OutboundLink({
-      to,
-      address,
-      ...this.#parts,
-      onClosed: (reason) => this.#onClosed(to, reason),
-    });
   }
 
   #ping(): void {
@@ -235,7 +214,7 @@ export class TcpLinks implements Links {
       if (clusterId === null) return 'not-founded';
     }
     const connection = this.#outbound.get(to)?.open ?? null;
-    if (connection === null || connection.isClosed) return 'down';
+    if (connection === null) return 'down';
     if (clusterId !== null && connection.announcedClusterId === null) {
       // The handshake happened before this node was founded. The peer must learn the cluster id before it receives
       // such a frame.
@@ -266,14 +245,8 @@ export class TcpLinks implements Links {
       case 'failure':
         if (this.#mayEnter(connection, frame.channel)) this.#onPayload(from, connection, frame);
         return;
-      case 'pong':
-      case 'hello':
-      case 'challenge':
-      case 'proof':
-      case 'welcome':
-      case 'refusal':
+      default:
         connection.refuse({ code: 'MALFORMED', message: `unexpected frame "${frame.kind}"` });
-        return;
     }
   }
 
@@ -304,9 +277,9 @@ export class TcpLinks implements Links {
     }
     if (frame.kind === 'message') this.#messageHandlers.get(frame.channel)?.(from, payload);
     else if (frame.kind === 'request')
-      this.#served.serve({ from, channel: frame.channel, correlation: frame.correlation, payload });
-    else if (frame.kind === 'response') this.#pending.resolve(from, frame.correlation, payload);
-    else this.#pending.reject(from, frame.correlation, readFailure(from, payload));
+      void this.#served.serve({ from, channel: frame.channel, correlation: frame.correlation, payload });
+    else if (frame.kind === 'response') this.#pending.take(from, frame.correlation)?.resolve(payload);
+    else this.#pending.take(from, frame.correlation)?.reject(readFailure(from, payload));
   }
 
   #onClosed(peer: NodeId, reason: CloseReason): void {
@@ -317,7 +290,6 @@ export class TcpLinks implements Links {
 }
 
 const noBytes = Buffer.alloc(0);
-const noTls = (): null => null;
 
 const unsentReasons = {
   down: 'not connected',

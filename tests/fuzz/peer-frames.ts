@@ -1,6 +1,7 @@
 // Goal: no bytes on the port for links end a node or get past the handshake. No frames of a peer that has the secret, but sends invalid
 // content, end the node or reach the graph. Method: valid frames are mutated at random and sent to a node process. Bodies of Raft messages
 // are decoded in this process.
+import assert from 'node:assert';
 import { createHash } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { Packr } from 'msgpackr';
@@ -8,7 +9,7 @@ import type { Message, NodeId } from '#consensus/core/types.ts';
 import { checkMessage } from '#consensus/driver/check-message.ts';
 import { frameHeaderBytes, frameOf, FrameReader, decodePayload } from '#consensus/transport/frame.ts';
 import type { Frame, FrameHead } from '#consensus/transport/frame.ts';
-import { DiallerHandshake, HandshakeRefused } from '#consensus/transport/handshake.ts';
+import { Handshake, HandshakeRefused } from '#consensus/transport/handshake.ts';
 import { Random } from '../simulation/random.ts';
 import { mutated } from './mutator.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -136,7 +137,8 @@ async function fuzzAsStranger({ peerTarget, count, random, findings }: Share): P
     while (begun < count) {
       begun += 1;
       const nonce = createHash('sha256').update(String(begun)).digest();
-      const hello = new DiallerHandshake(settingsOf({ ...peerTarget, secret: 'a guess' }, nonce), target).start();
+      const hello =
+        new Handshake(settingsOf({ ...peerTarget, secret: 'a guess' }, nonce), target).hello ?? assert.fail();
       const truly = [
         frameOf({ kind: hello.kind, channel: 'raft', correlation: 0 }, hello.body),
         frameOf({ kind: 'proof', channel: 'raft', correlation: 0 }, nonce),
@@ -229,7 +231,7 @@ interface OpenPeer {
 function openAsPeer(peerTarget: PeerTarget): Promise<OpenPeer> {
   return new Promise((resolve, reject) => {
     const socket: Socket = connect(peerTarget.port, peerTarget.host);
-    const handshake = new DiallerHandshake(
+    const handshake = new Handshake(
       settingsOf(peerTarget, createHash('sha256').update(String(Math.random())).digest()),
       target,
     );
@@ -241,8 +243,8 @@ function openAsPeer(peerTarget: PeerTarget): Promise<OpenPeer> {
     const onFrame = (received: Frame): void => {
       if (isOpen) return;
       const step = handshake.receive(received.kind, received.bytes.subarray(received.start, received.end));
-      if (step.send !== null) send(step.send.kind, step.send.body);
-      if (step.peer === null) return;
+      if (step.send !== undefined) send(step.send.kind, step.send.body);
+      if (step.peer === undefined) return;
       isOpen = true;
       clearTimeout(deadline);
       resolve({
@@ -256,7 +258,7 @@ function openAsPeer(peerTarget: PeerTarget): Promise<OpenPeer> {
       });
     };
     const reader = new FrameReader({ frameBytesMax: 32 * 1024 * 1024, onFrame });
-    socket.on('connect', () => send('hello', handshake.start().body));
+    socket.on('connect', () => send('hello', (handshake.hello ?? assert.fail()).body));
     socket.on('data', (chunk: Buffer) => {
       try {
         reader.push(chunk);
@@ -272,10 +274,7 @@ function openAsPeer(peerTarget: PeerTarget): Promise<OpenPeer> {
   });
 }
 
-function settingsOf(
-  { clusterId, secret }: PeerTarget,
-  nonce: Buffer,
-): ConstructorParameters<typeof DiallerHandshake>[0] {
+function settingsOf({ clusterId, secret }: PeerTarget, nonce: Buffer): ConstructorParameters<typeof Handshake>[0] {
   return { self, clusterId, secret, nonce, channelBinding: Buffer.alloc(0) };
 }
 

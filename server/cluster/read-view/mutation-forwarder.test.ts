@@ -18,7 +18,7 @@ const leader = 'n2' as NodeId;
 const commit = { index: 7, term: 3, leader, time: 5, replayed: false };
 const done = { kind: 'done', commit, results: [{ id: 1, changed: true }] };
 
-type Reply = object | RequestFailure['kind'];
+type Reply = object | RequestFailure;
 
 /** The payload of a command or of a request about one. */
 interface Sent {
