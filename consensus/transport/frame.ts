@@ -77,7 +77,7 @@ function writeFrameHead(frame: Buffer, head: FrameHead): void {
 }
 
 /** A complete frame for a body that is already encoded. */
-export function frameOf(head: FrameHead, body: Uint8Array): Buffer {
+export function frameOf(head: FrameHead, body: Uint8Array = new Uint8Array()): Buffer {
   const frame = Buffer.allocUnsafe(frameHeaderBytes + body.length);
   frame.set(body, frameHeaderBytes);
   writeFrameHead(frame, head);

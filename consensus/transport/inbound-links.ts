@@ -13,7 +13,7 @@ export interface InboundLinksOptions extends LinkParts {
   readonly onClosed: (from: NodeId, reason: CloseReason) => void;
 }
 
-const unaskedPong = frameOf({ kind: 'pong', channel: 'monitor', correlation: 0 }, Buffer.alloc(0));
+const unaskedPong = frameOf({ kind: 'pong', channel: 'monitor', correlation: 0 });
 
 /** Connections that other nodes dialled: at most one per node, and a bounded number that are not authenticated yet. */
 export class InboundLinks {
@@ -61,7 +61,7 @@ export class InboundLinks {
     for (const connection of this.#peers.values()) {
       if (connection.hasReceivedMore() && connection.silentPings > 0) {
         connection.silentPings = 0;
-        connection.writeFrame(unaskedPong);
+        connection.writer.writeFrame(unaskedPong);
       }
       connection.silentPings += 1;
       if (connection.silentPings > this.#options.limits.silentPingsMax) {

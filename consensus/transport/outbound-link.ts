@@ -61,7 +61,7 @@ export class OutboundLink {
     this.#pingNumber += 1;
     this.#pingSentAtMs = performance.now();
     const head = { kind: 'ping', channel: 'monitor', correlation: this.#pingNumber } as const;
-    connection.writeFrame(frameOf(head, Buffer.alloc(0)));
+    connection.writer.writeFrame(frameOf(head));
   }
 
   /** Stops permanently. */

@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { NodeId } from '../core/types.ts';
 import { type LinkTls, channelBindingOf } from './sockets.ts';
-import type { LinkLog, Payload } from './links.ts';
-import { FrameError, FrameReader, frameOf, type Frame, type FrameHead } from './frame.ts';
-import { FrameWriter, type FlushQueue, type WriteOutcome } from './frame-writer.ts';
+import type { LinkLog } from './links.ts';
+import { FrameError, FrameReader, frameOf, type Frame } from './frame.ts';
+import { FrameWriter, type FlushQueue } from './frame-writer.ts';
 import { Handshake, HandshakeRefused, refusalFrame } from './handshake.ts';
-import type { HandshakeFrame, HandshakeSettings, HandshakeStep, PeerIdentity } from './handshake.ts';
+import type { HandshakeFrame, HandshakeSettings, PeerIdentity } from './handshake.ts';
 import { handshakeFrameBytesMax, type LinkLimits } from './link-limits.ts';
 
 /** Why a connection closed. The code is stable; the message is for people. */
@@ -49,6 +49,7 @@ const lastWordMs = 1_000;
 
 /** One authenticated stream of frames over one socket, on either side. Errors of the socket are handled here. */
 export class Connection {
+  readonly writer: FrameWriter;
   /** This node's cluster id as the other side knows it. Changes once, from null, when this node is founded. */
   announcedClusterId: string | null;
   /** Number of consecutive pings without any received data. */
@@ -57,7 +58,6 @@ export class Connection {
   readonly #socket: Socket;
   readonly #options: ConnectionOptions;
   readonly #reader: FrameReader;
-  readonly #writer: FrameWriter;
   readonly #target: NodeId | null;
   #handshake: Handshake | null = null;
   #peer: PeerIdentity | null = null;
@@ -70,7 +70,7 @@ export class Connection {
     this.#target = target;
     this.announcedClusterId = options.self.clusterId;
     const { frameBytesMax, sendBufferBytesMax } = options.limits;
-    this.#writer = new FrameWriter({ socket, queue: options.queue, frameBytesMax, sendBufferBytesMax });
+    this.writer = new FrameWriter({ socket, queue: options.queue, frameBytesMax, sendBufferBytesMax });
     this.#reader = new FrameReader({
       frameBytesMax: handshakeFrameBytesMax,
       onFrame: (frame) => this.#onFrame(frame),
@@ -101,14 +101,6 @@ export class Connection {
     if (this.#handshake.hello) this.#sendNow(this.#handshake.hello);
   }
 
-  write(head: FrameHead, payload: Payload): WriteOutcome {
-    return this.#writer.write(head, payload);
-  }
-
-  writeFrame(frame: Buffer): WriteOutcome {
-    return this.#writer.writeFrame(frame);
-  }
-
   /** The peer has announced that it is now a member of a cluster. */
   peerFounded(clusterId: string): void {
     if (this.#peer !== null) this.#peer = { ...this.#peer, clusterId };
@@ -127,7 +119,7 @@ export class Connection {
 
   /** Closes after sending the data already written, if the peer reads it. */
   closeAfterWrites(reason: CloseReason): void {
-    this.#writer.flush();
+    this.writer.flush();
     this.#end(reason, () => {
       this.#socket.setTimeout(lastWordMs, () => this.#socket.destroy());
       this.#socket.destroySoon();
@@ -152,8 +144,9 @@ export class Connection {
     try {
       this.#reader.push(chunk);
     } catch (error) {
-      if (!(error instanceof FrameError)) throw error;
-      this.refuse({ code: error.code, message: error.message });
+      if (error instanceof HandshakeRefused && error.byPeer) this.close(error);
+      else if (error instanceof HandshakeRefused || error instanceof FrameError) this.refuse(error);
+      else throw error;
     }
   }
 
@@ -165,13 +158,7 @@ export class Connection {
   #onHandshakeFrame(frame: Frame): void {
     const handshake = this.#handshake;
     if (handshake === null) return this.refuse({ code: 'MALFORMED', message: 'a frame before the handshake' });
-    let step: HandshakeStep;
-    try {
-      step = handshake.receive(frame.kind, frame.bytes.subarray(frame.start, frame.end));
-    } catch (error) {
-      if (!(error instanceof HandshakeRefused)) throw error;
-      return error.byPeer ? this.close(error) : this.refuse(error);
-    }
+    const step = handshake.receive(frame.kind, frame.bytes.subarray(frame.start, frame.end));
     if (step.send) this.#sendNow(step.send);
     if (step.peer === undefined) return;
     this.#handshake = null;
@@ -182,8 +169,8 @@ export class Connection {
 
   /** Frames of the handshake are sent without waiting for the end of the tick. */
   #sendNow(frame: HandshakeFrame): void {
-    this.#writer.writeFrame(frameOf({ kind: frame.kind, channel: 'raft', correlation: 0 }, frame.body));
-    this.#writer.flush();
+    this.writer.writeFrame(frameOf({ kind: frame.kind, channel: 'raft', correlation: 0 }, frame.body));
+    this.writer.flush();
   }
 
   #end(reason: CloseReason, release: () => void): void {

@@ -219,10 +219,10 @@ export class TcpLinks implements Links {
       // The handshake happened before this node was founded. The peer must learn the cluster id before it receives
       // such a frame.
       const announcement = frameOf({ kind: 'founded', channel: 'monitor', correlation: 0 }, Buffer.from(clusterId));
-      if (connection.writeFrame(announcement) !== 'queued') return 'full';
+      if (connection.writer.writeFrame(announcement) !== 'queued') return 'full';
       connection.announcedClusterId = clusterId;
     }
-    return connection.write(head, payload);
+    return connection.writer.write(head, payload);
   }
 
   #onInboundOpen(from: NodeId): void {
@@ -234,7 +234,7 @@ export class TcpLinks implements Links {
     switch (frame.kind) {
       case 'ping':
         connection.silentPings = 0;
-        connection.writeFrame(frameOf({ kind: 'pong', channel: 'monitor', correlation: frame.correlation }, noBytes));
+        connection.writer.writeFrame(frameOf({ kind: 'pong', channel: 'monitor', correlation: frame.correlation }));
         return;
       case 'founded':
         this.#onFounded(connection, frame.bytes.toString('utf8', frame.start, Math.min(frame.end, frame.start + 256)));
@@ -288,8 +288,6 @@ export class TcpLinks implements Links {
     for (const handler of this.#closedHandlers) handler(peer);
   }
 }
-
-const noBytes = Buffer.alloc(0);
 
 const unsentReasons = {
   down: 'not connected',
