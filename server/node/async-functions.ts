@@ -17,16 +17,13 @@ interface AsyncOptions {
   readonly say?: (line: string) => void;
 }
 
-/** What is added last is closed first. */
-type Opened = { add(close: () => unknown): void };
-
 /** Runs the async functions of the app. A gateway calls them with `forGateway`. Their operations wait until `executeWith` has that gateway. */
-export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) {
+export async function openAsyncFunctions(options: AsyncOptions, opened: AsyncDisposableStack) {
   const { config, functions, log, say, schema, service } = options;
   let jobs: Jobs | null = null;
   const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
   const deliveries = new Deliveries({ names: () => functions?.loaded.jobs ?? [], run, say, log });
-  opened.add(() => deliveries.close());
+  opened.defer(() => deliveries.close());
   const gateway = Promise.withResolvers<ExecuteOperation>();
   const asyncFunctions = await openCalls(options, async (...given) => (await gateway.promise)(...given), opened);
   const executeWith = async (execute: ExecuteOperation): Promise<void> => {
@@ -38,7 +35,7 @@ export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) 
     ]);
     const readFile = fileParts({ config, declarations: schema.declarations, log, service });
     jobs = new Jobs({ functions, service, execute, readFile, timings: config.timings, log });
-    opened.add(() => jobs?.close());
+    opened.defer(() => jobs?.close());
   };
   return {
     forGateway: {
@@ -54,7 +51,7 @@ export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) 
 async function openCalls(
   { config, functions, log }: AsyncOptions,
   execute: ExecuteOperation,
-  opened: Opened,
+  opened: AsyncDisposableStack,
 ): Promise<AsyncFunctions | undefined> {
   if (functions === null) return undefined;
   const [{ Calls }, { JobStore }, { Migrations }] = await Promise.all([
@@ -69,7 +66,7 @@ async function openCalls(
     deadlineMs: config.timings.callDeadlineMs,
     atOnceMax: config.limits.callsMax,
   });
-  opened.add(() => calls.close());
+  opened.defer(() => calls.close());
   const { start, progress } = new Migrations(functions, new JobStore(functions.jobs, execute));
   return { callField: calls.callField, callRoute: calls.callRoute, startMigration: start, migrationProgress: progress };
 }

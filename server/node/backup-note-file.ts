@@ -14,13 +14,9 @@ export function backupNoteFile(dataFolder: string, cluster: string, log: Pick<Lo
   const path = join(dataFolder, 'last-backup.json');
   return {
     read: () => {
-      try {
-        const content: unknown = JSON.parse(readFileSync(path, 'utf8'));
-        // After a recovery, the folder belongs to a new cluster, which needs a backup of its own.
-        return isContent(content) && content.cluster === cluster ? content.note : null;
-      } catch {
-        return null;
-      }
+      const content = is.parsed(isContent, () => readFileSync(path, 'utf8'));
+      // After a recovery, the folder belongs to a new cluster, which needs a backup of its own.
+      return content?.cluster === cluster ? content.note : null;
     },
     write: (note) => {
       try {

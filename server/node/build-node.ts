@@ -7,7 +7,6 @@ import { writeIdentity } from '#consensus/driver/identity.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { Bootstrapper, type BootstrapWait } from '#consensus/driver/bootstrapper.ts';
 import type { ArchiveWriter } from '#consensus/storage/archive-writer.ts';
-import type { Disk } from '#consensus/storage/disk.ts';
 import type { LogStorage, RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NoLinks, type Links } from '#consensus/transport/links.ts';
 import { openLinks } from '#consensus/transport/tcp-links.ts';
@@ -32,7 +31,7 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 import { functionsOf } from '#server/modules/module.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { Metrics, MetricSources } from '#server/observability/metrics.ts';
+import type { MetricSources } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
 import { archiveWarning, openArchive, withArchiving } from './archive/node-archive.ts';
@@ -40,12 +39,12 @@ import { backupNoteFile } from './backup-note-file.ts';
 import { NodeDisks } from './disks/node-disks.ts';
 import { addressOf } from './node-address.ts';
 import { meteredStore, usageMeter } from './node-metrics.ts';
-import { openNodeStorage, type NodeStorage } from './node-storage.ts';
+import { openNodeStorage, type NodeStorage, type StorageOptions } from './node-storage.ts';
 import { withRemovalNotice } from './removal-notice.ts';
 import { seekLeader } from './seek-leader.ts';
 import type { ThreadPlan } from './thread-plan.ts';
 
-export interface BuildNodeOptions {
+export interface BuildNodeOptions extends StorageOptions {
   readonly declarations: Declarations;
   /** The digests by which this node's app is compared with those of the others. Without them, nothing is compared. */
   readonly appDigests?: (() => AppDigests) | undefined;
@@ -55,15 +54,11 @@ export interface BuildNodeOptions {
   /** Default: the node has no gateway threads. */
   readonly threadPlan?: ThreadPlan;
   readonly log: Log;
-  /** Where the node reports its metrics. Null if nothing is measured. */
-  readonly metrics: Metrics | null;
   /** Where the node reports its spans. Null if nothing is traced. */
   readonly tracing: Tracing | null;
   readonly version: string;
   /** What an operator should know of parts that are not built here. */
   readonly warnings?: () => readonly string[];
-  /** Called once, when the node cannot continue (a log that cannot be written, a broken invariant). It must end the process. */
-  readonly ended: (reason: Error) => void;
   /** Ends the wait for the bootstrap of the cluster; `buildNode` then rejects. */
   readonly signal: AbortSignal;
   /** Called when the links listen, before the bootstrap begins: the time to add the addresses of further nodes. */
@@ -72,10 +67,6 @@ export interface BuildNodeOptions {
   readonly onWaiting?: (waitsFor: () => BootstrapWait | null) => void;
   /** The present certificates. Default: those of the configuration. */
   readonly peerTls?: () => Config['peerTls'];
-  /** Set for a single-node cluster, which does not open a port for other nodes. `inMemory`: it also writes nothing to disk. */
-  readonly alone?: { readonly inMemory: boolean };
-  /** Replaces the disk, for tests of what a killed node may lose. */
-  readonly wrapDisk?: (disk: Disk) => Disk;
   /** Replaces the store that `databaseUrl` names, for tests that count or break its calls. */
   readonly wrapStore?: (store: GraphStore) => GraphStore;
   /** Replaces the check whether the database of `databaseUrl` can be used, likewise for tests. */

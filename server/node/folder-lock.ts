@@ -6,22 +6,12 @@
  *
  * On Linux and macOS the lock belongs to the process: closing any descriptor of the file frees it. So only this module may open the file.
  */
-import {
-  closeSync,
-  fstatSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-  existsSync,
-  readdirSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join, resolve, dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
+import * as is from '#consensus/collections/checks.ts';
 import { ignoreFolder } from '#server/config/ignore-files.ts';
 
 export const lockFile = 'folder.lock';
@@ -47,13 +37,14 @@ export class FolderRefused extends Error {
   }
 }
 
-interface Holder {
-  readonly pid: number;
+const isHolder = is.fields({
+  pid: is.number,
   /** The host name, in a container that of the container: the pid is valid only there. */
-  readonly host: string;
-  readonly user: FolderUser;
-  readonly isEnding: boolean;
-}
+  host: is.string,
+  user: is.string,
+  isEnding: is.flag,
+});
+type Holder = is.Checked<typeof isHolder>;
 
 /**
  * The locks that this process holds, by device and inode. The map also keeps the databases from being garbage collected, which would free
@@ -128,7 +119,8 @@ function tryLock(folder: string): string | null {
   const path = join(folder, lockFile);
   const before = fileIdentity(path);
   if (before !== null && held.has(before)) return null;
-  const file = makeFile(folder, path);
+  makeFile(folder, path);
+  const file = fileIdentity(path);
   const database = new DatabaseSync(path, { timeout: 0 });
   try {
     // With its journal in memory SQLite writes nothing, so locking also works on a full disk.
@@ -138,7 +130,7 @@ function tryLock(folder: string): string | null {
     if (error instanceof Error && 'errcode' in error && error.errcode === sqliteBusy) return null;
     throw error;
   }
-  if (fileIdentity(path) !== file) {
+  if (file === null || fileIdentity(path) !== file) {
     // The file was removed in the meantime. The next attempt creates a new one.
     database.close();
     return null;
@@ -151,18 +143,12 @@ function tryLock(folder: string): string | null {
  * Creates the lock file before SQLite opens it. SQLite would report every failure as being unable to open the file, and would open a
  * read-only file without any lock.
  */
-function makeFile(folder: string, path: string): string {
+function makeFile(folder: string, path: string): void {
   const firstMade = mkdirSync(folder, { recursive: true, mode: 0o700 });
   // By default, the database and the files lie beside the folder of a node.
   if (firstMade !== undefined && resolve(firstMade) !== folder) ignoreFolder(dirname(folder));
   ignoreFolder(folder, ['/secret', '/cluster.json', '/log', '/uploads']);
-  const descriptor = openSync(path, 'a', 0o644);
-  try {
-    const { dev, ino } = fstatSync(descriptor, { bigint: true });
-    return `${dev}:${ino}`;
-  } finally {
-    closeSync(descriptor);
-  }
+  writeFileSync(path, '', { flag: 'a', mode: 0o644 });
 }
 
 /** Runs `act`. Errors of the file system get a message that names the remedy. */
@@ -203,16 +189,9 @@ function fileIdentity(path: string): string | null {
   return found === undefined ? null : `${found.dev}:${found.ino}`;
 }
 
+/** Null if the file does not exist yet, or is just being written. */
 function readHolder(folder: string): Holder | null {
-  try {
-    const value = JSON.parse(readFileSync(join(folder, holderFile), 'utf8')) as Partial<Holder>;
-    const { pid, host, user, isEnding } = value;
-    if (typeof pid !== 'number' || typeof host !== 'string' || typeof user !== 'string') return null;
-    return { pid, host, user, isEnding: isEnding === true };
-  } catch {
-    // The file does not exist yet, or is just being written.
-    return null;
-  }
+  return is.parsed(isHolder, () => readFileSync(join(folder, holderFile), 'utf8'));
 }
 
 function inUse(folder: string, holder: Holder | null): FolderRefused {
@@ -228,23 +207,21 @@ function inUse(folder: string, holder: Holder | null): FolderRefused {
 /** A folder that contains one of these is the folder of a node. */
 const nodeFiles = ['identity.json', 'node.pid', 'log', lockFile];
 
-/** The nodes' folders in the data folder of a cluster that `up` started. */
-function nodeFoldersIn(dataFolder: string): readonly string[] {
-  if (!existsSync(dataFolder)) return [];
-  return readdirSync(dataFolder, { withFileTypes: true })
-    .filter((entry) => !entry.isFile())
-    .map(({ name }) => join(resolve(dataFolder), name))
-    .filter((folder) => nodeFiles.some((file) => existsSync(join(folder, file))));
+/** The folders in a data folder, where `up` puts those of its nodes. A link may lead to one. */
+export function subfoldersOf(dataFolder: string): readonly string[] {
+  const entries = existsSync(dataFolder) ? readdirSync(dataFolder, { withFileTypes: true }) : [];
+  return entries.flatMap((entry) => (entry.isFile() ? [] : join(dataFolder, entry.name))).sort();
 }
 
 /**
- * Locks all of these folders, or rejects with FolderRefused. A node may use its folder although `up` does not run: it was started
+ * Locks the folders of all nodes in a data folder, or rejects with FolderRefused. A node may use its folder although `up` does not run: it was started
  * separately, or outlived its supervisor.
  */
 export async function lockNodeFolders(dataFolder: string, user: FolderUser): Promise<FolderLock[]> {
   const taken: FolderLock[] = [];
   try {
-    for (const folder of nodeFoldersIn(dataFolder)) taken.push(await lockFolder(folder, user));
+    for (const folder of subfoldersOf(dataFolder))
+      if (nodeFiles.some((file) => existsSync(join(folder, file)))) taken.push(await lockFolder(folder, user));
     return taken;
   } catch (error) {
     for (const lock of taken) lock.release();

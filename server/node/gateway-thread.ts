@@ -5,7 +5,7 @@ import { openRemoteReadView } from '#server/cluster/read-view/remote-member.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
 import { clientFolder } from '#server/config/program-folder.ts';
-import { openPublicPort, startGateway } from '#server/gateway/http-server.ts';
+import { openPublicPort, startGateway, type Gateway } from '#server/gateway/http-server.ts';
 import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { createLogger } from '#server/observability/logger.ts';
@@ -32,21 +32,27 @@ const ended = (error: Error): never => {
 process.on('unhandledRejection', unhandledRejection(log, ended));
 
 const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName }, queries);
-/** Those that have arrived before the gateway was there. */
+/** The host may replace these before the gateway is there. */
 let credentials: Credentials = config;
 let { routes, share } = first;
+let resizeCache = (): void => undefined;
+let gateway: Gateway | undefined;
 const own: Partial<ThreadCalls> = {
   onCredentials: (renewed) => {
     credentials = renewed;
+    gateway?.renewCredentials(renewed);
   },
   onFunctions: (renewed) => {
     routes = renewed;
+    gateway?.renewFunctions(renewed);
   },
   onShare: (larger) => {
     share = larger;
+    resizeCache();
+    gateway?.engine.shareWith(larger.threads);
   },
   metrics: () => metrics.registry.getMetricsAsJSON(),
-  drain: () => Promise.resolve(),
+  drain: async () => gateway?.drain(),
   stop: () => process.exit(0),
 };
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
@@ -77,11 +83,8 @@ const { cache, readView, service } = await openRemoteReadView({
   ended,
 });
 metrics.exposeCache(() => readView.cacheStats);
-const resizeCache = (own.onShare = (larger) => {
-  share = larger;
-  cache.raiseBytesMax(cacheParts(share.cacheBytes).values);
-});
-resizeCache(share);
+resizeCache = () => cache.raiseBytesMax(cacheParts(share.cacheBytes).values);
+resizeCache();
 
 await host.mayListen();
 const port = await openPublicPort({
@@ -91,7 +94,7 @@ const port = await openPublicPort({
   waiting: () => ({ reason: 'this node is starting' }),
   isShared: shared.clients.connections.length > 1,
 });
-const gateway = await startGateway(
+gateway = await startGateway(
   {
     ...schema,
     service,
@@ -112,12 +115,6 @@ const gateway = await startGateway(
   port,
 );
 gateway.renewCredentials(credentials);
-own.onCredentials = gateway.renewCredentials;
-own.onFunctions = (renewed) => gateway.renewFunctions(renewed);
-own.onShare = (larger) => {
-  resizeCache(larger);
-  gateway.engine.shareWith(larger.threads);
-};
 own.listeners = async () => port.listeners;
 own.adopt = (listeners) => port.adopt(listeners);
 own.leave = () => {
@@ -125,7 +122,6 @@ own.leave = () => {
   host.onWarmUp(null).catch(() => undefined);
   return gateway.leave(() => cache.filledShare >= urgentShare);
 };
-own.drain = () => gateway.drain();
 own.stop = () => {
   readView.stopChanges();
   void gateway

@@ -19,11 +19,14 @@ export interface NodeStorage {
   readonly storage: LogStorage;
 }
 
-/** As in `BuildNodeOptions`. */
-interface StorageOptions {
+export interface StorageOptions {
+  /** Set for a single-node cluster, which does not open a port for other nodes. `inMemory`: it also writes nothing to disk. */
   readonly alone?: { readonly inMemory: boolean };
+  /** Called once, when the node cannot continue (a log that cannot be written, a broken invariant). It must end the process. */
   readonly ended: (reason: Error) => void;
+  /** Where the node reports its metrics. Null if nothing is measured. */
   readonly metrics: Metrics | null;
+  /** Replaces the disk, for tests of what a killed node may lose. */
   readonly wrapDisk?: (disk: Disk) => Disk;
 }
 

@@ -1,11 +1,15 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import * as is from '#consensus/collections/checks.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { addCommand, type NodeAddress } from './node-address.ts';
 
 /** Errors after which a node may have forgotten its votes. Every other failure to start is a mistake of the operator. */
-const forgetfulCodes: ReadonlySet<string> = new Set(['LOG_DAMAGED', 'LOG_MISSING', 'IDENTITY_DAMAGED']);
+const isForgetful = is.fields({
+  code: is.oneOf(['LOG_DAMAGED', 'LOG_MISSING', 'IDENTITY_DAMAGED']),
+  message: is.string,
+});
 
 export interface Quarantine {
   readonly code: string;
@@ -38,8 +42,8 @@ export async function buildOutsideQuarantine<Node>(options: QuarantineOptions<No
     try {
       return await build();
     } catch (error) {
-      const code = codeOf(error);
-      if (!(error instanceof Error) || code === null) throw error;
+      if (!isForgetful(error)) throw error;
+      const { code } = error;
       const quarantine = { code, reason: describe(error.message, options) };
       onQuarantine(quarantine);
       log.error({ code, err: error }, quarantine.reason);
@@ -48,11 +52,6 @@ export async function buildOutsideQuarantine<Node>(options: QuarantineOptions<No
     onQuarantine(null);
     log.info({}, 'the folder is empty: this node starts again');
   }
-}
-
-function codeOf(error: unknown): string | null {
-  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return null;
-  return forgetfulCodes.has(error.code) ? error.code : null;
 }
 
 function describe(what: string, options: QuarantineOptions<unknown>): string {

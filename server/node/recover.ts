@@ -14,7 +14,7 @@ import { recoveredIdentity, recoveredStart } from '#server/graph/cluster-identit
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import { checkNoSessions, openRecoveredStore } from '#server/store/recovered-store.ts';
 import { commandOptions } from '#server/store/open-store.ts';
-import { FolderRefused, lockFolder, lockNodeFolders, refuseHalfRemoved } from './folder-lock.ts';
+import { FolderRefused, lockFolder, lockNodeFolders, refuseHalfRemoved, subfoldersOf } from './folder-lock.ts';
 import type { FolderLock, FolderUser } from './folder-lock.ts';
 import { segmentBytesMax } from './node-storage.ts';
 
@@ -140,16 +140,12 @@ function planOf(mark: MaterializedMark, { dataFolder, members }: RecoverOptions)
 
 /** The folders of nodes among this one and its subfolders. */
 export function nodeFoldersIn(data: string): readonly string[] {
-  const inner = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : [];
-  return [data, ...inner.toSorted()].filter((folder) => existsSync(join(folder, 'identity.json')));
+  return [data, ...subfoldersOf(data)].filter((folder) => existsSync(join(folder, 'identity.json')));
 }
 
 /** Throws if there is a log in the folder itself, which may be that of a node, or in one of its subfolders, where `up` puts them. */
 export function refuseLogs(dataFolder: string): void {
-  const folders = existsSync(dataFolder)
-    ? readdirSync(dataFolder, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-    : [];
-  for (const folder of [dataFolder, ...folders.map(({ name }) => join(dataFolder, name))]) {
+  for (const folder of [dataFolder, ...subfoldersOf(dataFolder)]) {
     const log = join(folder, 'log');
     if (!existsSync(log) || readdirSync(log).length === 0) continue;
     throw new RecoverError(

@@ -73,39 +73,20 @@ export interface StartedNode {
  * another program. If it rejects, everything that it opened is closed again.
  */
 export async function startNode(options: StartNodeOptions): Promise<StartedNode> {
-  const opened = new OpenedParts();
-  try {
-    return await startParts(options, opened);
-  } catch (error) {
-    await opened.close();
-    throw error;
-  }
+  // The parts are closed in reverse order, because later ones may need earlier ones.
+  await using starting = new AsyncDisposableStack();
+  const node = await startParts(options, starting);
+  const opened = starting.move();
+  let closing: Promise<void> | undefined;
+  return { ...node, stop: () => (closing ??= opened.disposeAsync()) };
 }
 
-/** The parts that a start has opened. They are closed in reverse order, because later parts may need earlier ones. */
-class OpenedParts {
-  readonly #closes: (() => unknown)[] = [];
-  #closing: Promise<void> | null = null;
-
-  add(close: () => unknown): void {
-    this.#closes.push(close);
-  }
-
-  close(): Promise<void> {
-    return (this.#closing ??= this.#closeAll());
-  }
-
-  async #closeAll(): Promise<void> {
-    for (const close of this.#closes.toReversed()) await close();
-  }
-}
-
-async function startParts(options: StartNodeOptions, opened: OpenedParts): Promise<StartedNode> {
+async function startParts(options: StartNodeOptions, opened: AsyncDisposableStack): Promise<Omit<StartedNode, 'stop'>> {
   const { directory, input, isServed, log, metrics, schema, version } = options;
   for (const text of options.config.ignored) log.warn({ code: 'SETTING_IGNORED' }, text);
   const tracing = await tracingOf(options.config, log, version);
-  opened.add(() => tracing?.close());
-  opened.add(() => directory?.close());
+  opened.defer(() => tracing?.close());
+  opened.defer(() => directory?.close());
   checkFitsSettings(schema, options.config);
   const waits: Waits = { quarantine: null, waitsFor: () => null };
   const waiting = () => waits.quarantine ?? waits.waitsFor() ?? { reason: 'this node is starting' };
@@ -113,13 +94,13 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const http = isServed ? await import('#server/gateway/http-server.ts') : null;
   const { nodeId } = options.config;
   const port = (await http?.openPublicPort({ config: options.config, log, node: nodeId, waiting })) ?? null;
-  opened.add(() => port?.close());
+  opened.defer(() => port?.close());
   const config = port === null ? options.config : withActualPort(options.config, port.number);
-  if (options.lock !== null) opened.add(() => rmSync(pidFileOf(config), { force: true }));
+  if (options.lock !== null) opened.defer(() => rmSync(pidFileOf(config), { force: true }));
   const certificates = watchPeerTls({ input, config, log });
-  opened.add(certificates.stop);
+  opened.defer(certificates.stop);
   const pictures = new HealthWatch(isServed ? healthChecks(config, schema.declarations) : [], log);
-  opened.add(() => pictures.stop());
+  opened.defer(() => pictures.stop());
   metrics.exposePictures(() => pictures.stats());
   const memory = new FullNodeWarning();
   const warners: { warnings(): readonly string[] }[] = [pictures, memory];
@@ -127,7 +108,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   for (const warning of schema.warnings) log.warn({ code: 'SCHEMA_WARNING' }, warning);
   const appLog = functionLog(log, options.say);
   const functions = await openAppFunctions(config.schema, schema, appLog);
-  opened.add(() => functions?.close());
+  opened.defer(() => functions?.close());
   const appDigests = followDigests(options, functions);
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
   const threadPlan = new ThreadPlan({ limits: config.limits, isServed, log });
@@ -135,40 +116,39 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   warners.push(threadPlan);
   const { ended, unlessRefused } = followRefusal(options);
   const node = await buildInFolder({ ...built, ended, functionLines: appLog.lines, threadPlan }, waits);
-  opened.add(() => node.close());
+  opened.defer(() => node.close());
   await unlessRefused((signal) => untilServing(node, { ...options, signal }, waits));
   const counters = metrics.gateway;
   const { clusterId, service } = node;
   const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
   const parts = { ...schema, service, config, log, tracing, counters, onFull: memory.onFull, ...forGateway };
-  const stop = () => opened.close();
   if (http === null || port === null) {
     const engine = new OperationEngine(parts);
-    opened.add(() => engine.close());
+    opened.defer(() => engine.close());
     functions?.whenReplaced(() => engine.renewFunctions());
     await executeWith(operationsAt({ engine }, nodeId));
-    return { service, functions, engine, url: null, stop };
+    return { service, functions, engine, url: null };
   }
-  if (config.pages && options.lock) opened.add(followBuilds({ ...config, pages: config.pages }, log));
+  if (config.pages && options.lock) opened.defer(followBuilds({ ...config, pages: config.pages }, log));
   if (threadPlan.threads > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
     const started = new GatewayThreads({ ...parts, clusterId, version, threadPlan, metrics, port });
     warners.push(started);
-    opened.add(() => started.stop());
-    opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
+    opened.defer(() => started.stop());
+    opened.defer(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
     functions?.whenReplaced(() => started.renewFunctions(functions.loaded.routes));
     await started.start();
     await executeWith(started.execute);
     log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: threadPlan.threads }, 'listening');
-    return { service, functions, engine: null, url: config.publicUrl, stop };
+    return { service, functions, engine: null, url: config.publicUrl };
   }
   const gateway = await http.startGateway({ ...parts, clientFolder, metrics: metrics.registry }, port);
-  opened.add(() => gateway.close());
-  opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
+  opened.defer(() => gateway.close());
+  opened.defer(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
   functions?.whenReplaced(() => gateway.renewFunctions(functions.loaded.routes));
   await executeWith(operationsAt(gateway, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
-  return { service, functions, engine: gateway.engine, url: config.publicUrl, stop };
+  return { service, functions, engine: gateway.engine, url: config.publicUrl };
 }
 
 async function untilServing(

@@ -141,11 +141,11 @@ interface Waiting {
 
 /** One disk, with the node's reserve on it. */
 class WatchedDisk {
+  isFull = false;
   readonly device: number | null;
   readonly #folder: string;
   readonly #reserve: ReserveFile;
   readonly #log: DiskLog;
-  #isFull = false;
 
   constructor(reserveFile: string, log: DiskLog) {
     this.#folder = dirname(reserveFile);
@@ -153,10 +153,6 @@ class WatchedDisk {
     this.device = space?.device ?? null;
     this.#reserve = new ReserveFile(reserveFile, Math.min((space?.bytes ?? Infinity) / 16, reserveBytesMax));
     this.#log = log;
-  }
-
-  get isFull(): boolean {
-    return this.#isFull;
   }
 
   look(): void {
@@ -172,7 +168,7 @@ class WatchedDisk {
 
   /** Fills the reserve if the disk has space beside it. Only then does a full disk count as usable again. */
   restore(): void {
-    if (!this.#isFull && this.#reserve.missingBytes === 0) return;
+    if (!this.isFull && this.#reserve.missingBytes === 0) return;
     if (this.#lackingBytes() > 0) return;
     try {
       this.#reserve.fill();
@@ -180,8 +176,8 @@ class WatchedDisk {
       // The log and the database report other failures of their folders.
       if (isNoSpace(error)) return this.#becomeFull();
     }
-    if (this.#isFull) this.#log.info({ folder: this.#folder }, 'the disk has space again');
-    this.#isFull = false;
+    if (this.isFull) this.#log.info({ folder: this.#folder }, 'the disk has space again');
+    this.isFull = false;
   }
 
   #lackingBytes(): number {
@@ -190,8 +186,8 @@ class WatchedDisk {
   }
 
   #becomeFull(): void {
-    if (this.#isFull) return;
-    this.#isFull = true;
+    if (this.isFull) return;
+    this.isFull = true;
     const lackingBytes = Math.max(0, Math.ceil(this.#lackingBytes()));
     this.#log.error(
       { code: 'DISK_FULL', folder: this.#folder, lackingBytes },
