@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readSwitches } from './module-settings.ts';
-import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
+import { isSchemaFile, orNone, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
 import { schemaTextsAt, switchesStatedIn } from './stated-switches.ts';
 import type { OwnSchema } from './config.ts';
 import { readSettings, type ConfigInput, type ConfigSource } from './config-source.ts';
@@ -57,19 +57,11 @@ function readFunctions(source: ConfigSource, schema: string | null): string | nu
 /** A warning about schema files in subfolders, which the user may expect to be read. Null if there are none. */
 export function leftOutOf({ path, workingFolder }: OwnSchema): string | null {
   const folder = path ?? join(workingFolder, 'schema');
-  const files = path === null && isProgram(workingFolder) ? [] : filesBelow(folder);
+  const files = path === null && isProgram(workingFolder) ? [] : orNone(() => schemaFilesBelow(folder));
   if (files.length === 0) return null;
   const named = files.slice(0, 3).map((file) => relative(workingFolder, file));
   const more = files.length > named.length ? ` and ${files.length - named.length} more` : '';
   return `${named.join(', ')}${more}: left out, since files in subfolders are not read.`;
-}
-
-function filesBelow(folder: string): readonly string[] {
-  try {
-    return schemaFilesBelow(folder);
-  } catch {
-    return [];
-  }
 }
 
 export function usualPathIn(folder: string): string | null {
@@ -78,9 +70,5 @@ export function usualPathIn(folder: string): string | null {
 }
 
 function holdsSchema(path: string): boolean {
-  try {
-    return schemaFilesIn(path).some(isSchemaFile);
-  } catch {
-    return false;
-  }
+  return orNone(() => schemaFilesIn(path)).some(isSchemaFile);
 }

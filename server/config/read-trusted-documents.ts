@@ -4,12 +4,13 @@ import type { Config } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
 
 const documentsMax = 10_000;
+const onlyTrusted = new Map(Object.entries({ any: false, trusted: true }));
 const idPattern = /^[\w.:-]{1,200}$/;
 const allowed = `a JSON object of at most ${documentsMax} GraphQL documents, each by an id of 1 to 200 letters, digits, "_", ".", ":" and "-"`;
 
 /** Documents that clients may name by id: a JSON object, as graphql-codegen and Relay write it, or Apollo's manifest. Null: no file. */
 export function readTrustedDocuments(source: ConfigSource): Config['trustedDocuments'] {
-  const only = readOnly(source);
+  const only = source.read('documents', 'any or trusted', (text) => onlyTrusted.get(text) ?? null) ?? false;
   const file = source.text('trustedDocuments');
   const text = file === null ? null : source.fileText(file);
   if (file === null && only)
@@ -18,13 +19,6 @@ export function readTrustedDocuments(source: ConfigSource): Config['trustedDocum
     );
   if (file === null || text === null) return null;
   return Object.freeze({ texts: readTexts(source, file, text), only });
-}
-
-function readOnly(source: ConfigSource): boolean {
-  const given = source.text('documents');
-  if (given === null || given.text === 'any') return false;
-  if (given.text !== 'trusted') source.refuse(given, 'any or trusted');
-  return true;
 }
 
 function readTexts(source: ConfigSource, file: Given, text: string): ReadonlyMap<string, string> {

@@ -21,3 +21,12 @@ export function schemaFilesBelow(path: string): readonly string[] {
   const folders = readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   return folders.flatMap(({ name }) => schemaFilesIn(join(path, name)));
 }
+
+/** The result of `read`, or nothing if the disk refuses it. */
+export function orNone(read: () => readonly string[]): readonly string[] {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+}

@@ -1,4 +1,5 @@
 import type { Redis } from 'ioredis';
+import * as is from '#consensus/collections/checks.ts';
 import { isNodeId } from './address.ts';
 import type { SharedConfig } from './config-source.ts';
 
@@ -73,25 +74,12 @@ export async function proposeMembers(redis: Redis, keys: SharedKeys, members: re
 }
 
 function readMemberList(text: string | null): readonly string[] | null {
-  const value = readJson(text);
-  if (!Array.isArray(value) || value.length === 0) return null;
-  const ids = value.filter((id) => typeof id === 'string' && isNodeId(id)) as string[];
-  return ids.length === value.length ? ids : null;
+  const ids = is.parsed(is.listOf(is.string), () => text ?? '');
+  return ids?.length && ids.every(isNodeId) ? ids : null;
 }
 
 function readRegistration(text: string | null): Registration | null {
-  const value = readJson(text);
-  if (typeof value !== 'object' || value === null) return null;
-  const { peer, publicUrl, cluster } = value as Readonly<Record<keyof Registration, unknown>>;
+  const { peer, publicUrl, cluster } = is.parsed(is.record, () => text ?? '') ?? {};
   if (typeof peer !== 'string' || typeof publicUrl !== 'string') return null;
   return { peer, publicUrl, cluster: typeof cluster === 'string' ? cluster : null };
-}
-
-function readJson(text: string | null): unknown {
-  if (text === null) return null;
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Redis } from 'ioredis';
 import * as is from '#consensus/collections/checks.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -22,11 +23,11 @@ const isContent = is.fields({
  * settings if Redis has lost them. Limits protect a node, so a loss must not bring their defaults back.
  */
 export class SharedCopy {
+  settings: Settings = new Map();
+  addresses: Addresses = new Map();
   readonly #file: string;
   readonly #cluster: string;
   readonly #log: Pick<Log, 'warn'>;
-  #settings: Settings = new Map();
-  #addresses: Addresses = new Map();
   /** The content of the file; null: it is not known. */
   #saved: string | null = null;
   #hasFailed = false;
@@ -37,27 +38,14 @@ export class SharedCopy {
     this.#log = log;
   }
 
-  get settings(): Settings {
-    return this.#settings;
-  }
-
-  get addresses(): Addresses {
-    return this.#addresses;
-  }
-
   /** Returns false if the folder has no copy for this cluster. */
   load(): boolean {
-    try {
-      const text = readFileSync(this.#file, 'utf8');
-      const content: unknown = JSON.parse(text);
-      if (!isContent(content) || content.cluster !== this.#cluster) return false;
-      this.#settings = new Map(content.settings.map(({ name, value }) => [name, value]));
-      this.#addresses = new Map(content.addresses.map(({ id, ...address }) => [id, address]));
-      this.#saved = text;
-      return true;
-    } catch {
-      return false;
-    }
+    const content = is.parsed(isContent, () => readFileSync(this.#file, 'utf8'));
+    if (content?.cluster !== this.#cluster) return false;
+    this.settings = new Map(content.settings.map(({ name, value }) => [name, value]));
+    this.addresses = new Map(content.addresses.map(({ id, ...address }) => [id, address]));
+    this.#saved = JSON.stringify(content);
+    return true;
   }
 
   /**
@@ -67,7 +55,7 @@ export class SharedCopy {
   async settingsIn(redis: Redis): Promise<Settings> {
     const { settings: key } = sharedKeys(this.#cluster);
     const found = new Map(Object.entries(await redis.hgetall(key)));
-    const all = new Map([...this.#settings, ...found]);
+    const all = new Map([...this.settings, ...found]);
     // Without any setting, this node cannot vouch for anything: another one may still have a copy.
     if (found.has(wholeMark) || all.size === 0) return found;
     all.set(wholeMark, '1');
@@ -80,12 +68,9 @@ export class SharedCopy {
 
   /** Replaces the settings, unless they would keep a node from starting. */
   keepSettings(settings: Settings): void {
-    const isSame =
-      settings.size === this.#settings.size &&
-      [...settings].every(([name, value]) => this.#settings.get(name) === value);
     try {
-      if (!isSame) checkSettings(settings);
-      this.#settings = settings;
+      if (!isDeepStrictEqual(settings, this.settings)) checkSettings(settings);
+      this.settings = settings;
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
     }
@@ -93,15 +78,15 @@ export class SharedCopy {
 
   /** Adds to the addresses. Those that have expired in Redis stay. */
   keepAddresses(addresses: Addresses): void {
-    this.#addresses = new Map([...this.#addresses, ...addresses]);
+    this.addresses = new Map([...this.addresses, ...addresses]);
   }
 
   /** Writes the file if something has changed. Never throws. */
   save(): void {
     const text = JSON.stringify({
       cluster: this.#cluster,
-      settings: [...this.#settings].map(([name, value]) => ({ name, value })),
-      addresses: [...this.#addresses].map(([id, { peer, publicUrl }]) => ({ id, peer, publicUrl })),
+      settings: [...this.settings].map(([name, value]) => ({ name, value })),
+      addresses: [...this.addresses].map(([id, { peer, publicUrl }]) => ({ id, peer, publicUrl })),
     });
     if (text === this.#saved) return;
     try {

@@ -5,7 +5,7 @@
 import { Kind, parse } from 'graphql';
 import { readTextFile } from '#server/import-export/text/read-text-file.ts';
 import type { ModuleSwitches } from './module-settings.ts';
-import { schemaFilesIn } from './schema-files.ts';
+import { orNone, schemaFilesIn } from './schema-files.ts';
 
 const mention = /\b(accounts|noSocial)\b/;
 
@@ -29,13 +29,5 @@ function directivesIn(text: string): readonly string[] {
   } catch {
     // No node starts with a syntax error. The guess keeps errors about missing modules from hiding that one.
     return [...text.matchAll(/@(\w+)/g)].map(([, name = '']) => name);
-  }
-}
-
-function orNone(read: () => readonly string[]): readonly string[] {
-  try {
-    return read();
-  } catch {
-    return [];
   }
 }

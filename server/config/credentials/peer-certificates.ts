@@ -57,12 +57,14 @@ function chainOf({ cert, ca }: Pick<PeerTls, 'cert' | 'ca'>): PeerTls['chain'] {
     rest.delete(subject);
     const issuers = [...rest].filter((each) => subject.checkIssued(each) && subject.verify(each.publicKey));
     // The last certificate is signed with its own key.
-    next = subject.checkIssued(subject) ? undefined : issuers.toSorted((a, b) => endOf(b) - endOf(a))[0];
+    next = subject.checkIssued(subject)
+      ? undefined
+      : issuers.toSorted((a, b) => b.validToDate.getTime() - a.validToDate.getTime())[0];
   }
   return chain.map((each) => ({
     subject: each.subject.replaceAll('\n', ', '),
-    fromMs: Date.parse(each.validFrom),
-    untilMs: endOf(each),
+    fromMs: each.validFromDate.getTime(),
+    untilMs: each.validToDate.getTime(),
   }));
 }
 
@@ -75,10 +77,6 @@ function certificatesIn(pem: string): readonly X509Certificate[] {
       return [];
     }
   });
-}
-
-function endOf({ validTo }: X509Certificate): number {
-  return Date.parse(validTo);
 }
 
 /** The certificate that ends first among that of the node and those that vouch for it. */

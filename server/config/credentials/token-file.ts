@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { TextFileError, type TextLocation } from '#server/import-export/text/text-file-error.ts';
 import { clientRoles, type ClientRole, type Config } from '../config.ts';
 import { type ConfigSource } from '../config-source.ts';
@@ -52,7 +52,7 @@ function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'token
     if (typeof found === 'string') refuse(found, { line: nth + 1 });
     if (typeof found === 'string' || found === null) continue;
     const { role, token, name } = found;
-    const digest = createHash('sha256').update(token).digest('hex');
+    const digest = hash('sha256', token);
     if ((tokens.get(digest) ?? role) !== role)
       refuse('an earlier line gives this token another role', { line: nth + 1 });
     tokens.set(digest, role);
