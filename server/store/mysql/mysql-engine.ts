@@ -7,7 +7,6 @@ import type {
   Engine,
   Guard,
   JoinedSelects,
-  RowWrite,
   SqlRow,
   SqlValue,
   Statement,
@@ -19,7 +18,7 @@ import type { Tables } from '../tables.ts';
 import { writeInParts } from '../write-in-parts.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql-errors.ts';
 import { describeAddress, parseMysqlUrl, type MysqlAddress } from './mysql-address.ts';
-import { loadedDriver, MysqlLane, MysqlSession } from './mysql-session.ts';
+import { MysqlLane, MysqlSession } from './mysql-session.ts';
 import { multiRowTexts, withRowAlias, knowsRowAlias } from './multi-row.ts';
 import { findPrimary } from './primary-server.ts';
 
@@ -151,7 +150,8 @@ export class MysqlEngine implements Engine {
     // The text of each statement is built while the server executes the one before.
     let before: Promise<unknown> = Promise.resolve();
     for (const write of rows) {
-      for (const text of this.#textsOf(write)) {
+      const tail = this.#hasRowAlias ? withRowAlias(write.tail) : write.tail;
+      for (const text of multiRowTexts({ ...write, tail }, session.escape)) {
         await before;
         before = session.query(text);
       }
@@ -164,11 +164,6 @@ export class MysqlEngine implements Engine {
       throw error;
     });
     return changed;
-  }
-
-  #textsOf(write: RowWrite): Iterable<string> {
-    const { escape } = loadedDriver();
-    return multiRowTexts(this.#hasRowAlias ? { ...write, tail: withRowAlias(write.tail) } : write, escape);
   }
 
   /** Uses the session of a lane, and converts its errors to those of the store. */

@@ -23,6 +23,8 @@ export class MysqlSession {
   readonly #address: MysqlAddress;
   readonly #timeoutMs: number;
   dead = false;
+  /** Writes a string as a literal of SQL. */
+  readonly escape = (text: string): string => this.#connection.escape(text);
   /** Functions that reject the requests that wait for an answer. */
   readonly #waiting = new Set<(error: Error) => void>();
 
@@ -229,15 +231,5 @@ export class MysqlLane {
   }
 }
 
-let driver: typeof Driver | null = null;
-
 /** Loads the driver. Nodes without a MySQL server never do: it would take a quarter of the time of their start. */
-export async function loadDriver(): Promise<typeof Driver> {
-  return (driver ??= await import('mysql2'));
-}
-
-/** The driver that the first connection has loaded. */
-export function loadedDriver(): typeof Driver {
-  if (driver === null) throw new Error('a session loads the driver before anybody can use it');
-  return driver;
-}
+export const loadDriver = (): Promise<typeof Driver> => import('mysql2');

@@ -6,6 +6,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import * as is from '#consensus/collections/checks.ts';
 
 export interface Holder {
   readonly pid: number;
@@ -14,6 +15,8 @@ export interface Holder {
   /** The inode of the folder that holds the file, since a copy of the folder has the same records. For stored data of 0.1.0: it may be absent. */
   readonly folder?: number;
 }
+
+const isHolder = is.fields({ pid: is.count, started: is.string, folder: is.optional(is.number) });
 
 export class FileHolders {
   readonly #file: string;
@@ -81,19 +84,10 @@ export function isAlive({ pid, started }: Holder): boolean {
   return startOf(pid) === started;
 }
 
+/** Null if the process has just removed the file, or it is not a record of ours. */
 function readHolder(path: string): Holder | null {
-  try {
-    const value: unknown = JSON.parse(readFileSync(path, 'utf8'));
-    if (typeof value !== 'object' || value === null || !('pid' in value) || !('started' in value)) return null;
-    const { pid, started } = value;
-    if (typeof pid !== 'number' || !Number.isSafeInteger(pid) || pid <= 0 || typeof started !== 'string') return null;
-    return 'folder' in value && typeof value.folder === 'number'
-      ? { pid, started, folder: value.folder }
-      : { pid, started };
-  } catch {
-    // The process has just removed the file, or it is not a record of ours.
-    return null;
-  }
+  const holder = is.parsed(isHolder, () => readFileSync(path, 'utf8'));
+  return holder !== null && holder.pid > 0 ? holder : null;
 }
 
 /** The start time of a process. Null: there is no such process, it is dead and not yet reaped, or this system does not report it. */

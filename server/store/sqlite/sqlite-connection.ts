@@ -50,7 +50,9 @@ export class SqliteConnection {
     this.#file = file;
     this.#lockWaitMs = lockWaitMs;
     this.#walBytesMax = walBytesMax;
-    this.#database = new DatabaseSync(file, { timeout: lockWaitMs });
+    // It closes the file if the rest fails.
+    using opening = new DisposableStack();
+    this.#database = opening.use(new DatabaseSync(file, { timeout: lockWaitMs }));
     this.#database.exec('pragma journal_mode = wal');
     // An acknowledged commit must be on disk, because the log is compacted up to it.
     this.#database.exec('pragma synchronous = full');
@@ -68,6 +70,7 @@ export class SqliteConnection {
       this.#remembered.set(memoKey(search, id), Number(result));
       return result;
     });
+    opening.move();
   }
 
   execute(sql: string, parameters: readonly SqlValue[]): SessionResult {

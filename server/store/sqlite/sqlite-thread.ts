@@ -31,8 +31,6 @@ type Calls = BirpcReturn<SqliteCalls>;
 interface Started {
   readonly worker: Worker;
   readonly calls: Calls;
-  /** Resolves when the file is open. Null if the thread has not been asked to open it. */
-  opened: Promise<unknown> | null;
 }
 
 /** A worker thread with one connection. The first call opens the file. A thread that does not answer in time is terminated. */
@@ -50,29 +48,29 @@ export class SqliteThread {
   }
 
   execute(sql: string, parameters: readonly SqlValue[]): Promise<SessionResult> {
-    return this.#whenOpen((calls) => calls.execute(sql, parameters));
+    return this.#ask((calls) => calls.execute(sql, parameters));
   }
 
   write(transaction: WriteTransaction): Promise<readonly number[] | null> {
-    return this.#whenOpen((calls) => calls.write(transaction), timeFor(transaction, this.#options.timeoutMs));
+    return this.#ask((calls) => calls.write(transaction), timeFor(transaction, this.#options.timeoutMs));
   }
 
   async read(reads: readonly JoinedSelects[]): Promise<readonly (readonly SqlRow[])[]> {
     // The rows move out of the answer, which the plain Map of birpc may keep alive for long: see `BriefMap`.
-    return (await this.#whenOpen((calls) => calls.read(reads))).splice(0);
+    return (await this.#ask((calls) => calls.read(reads))).splice(0);
   }
 
   async close(): Promise<void> {
     const started = this.#started;
     if (started === null) return;
     // If closing fails or hangs, the end of the thread closes the connection.
-    await started.opened?.then(() => this.#ask(started, (calls) => calls.close())).catch(() => undefined);
+    await this.#ask((calls) => calls.close()).catch(() => undefined);
     await this.#end(started, unavailable('the database was closed'));
   }
 
   #start(): Started {
     // A thread refuses the arguments that are for a whole process.
-    const worker = new Worker(workerFile, { resourceLimits: threadLimits, execArgv: [] });
+    const worker = new Worker(workerFile, { workerData: this.#options, resourceLimits: threadLimits, execArgv: [] });
     const calls = createBirpc<SqliteCalls>(
       {},
       {
@@ -84,29 +82,17 @@ export class SqliteThread {
         timeout: -1,
       },
     );
-    const started = { worker, calls, opened: null };
+    const started = { worker, calls };
     worker.on(
       'error',
       (cause: Error) => void this.#end(started, new StoreError('unavailable', cause.message, { cause })),
     );
-    worker.on('exit', () => void this.#end(started, unavailable(threadEnded)));
+    worker.on('exit', () => void this.#end(started, unavailable('the thread of the database ended')));
     return started;
   }
 
-  async #whenOpen<Result>(call: (calls: Calls) => Promise<Result>, timeoutMs?: number): Promise<Result> {
+  async #ask<Result>(call: (calls: Calls) => Promise<Result>, timeoutMs = this.#options.timeoutMs): Promise<Result> {
     const started = (this.#started ??= this.#start());
-    const { file, use, lockWaitMs } = this.#options;
-    await (started.opened ??= this.#ask(started, (calls) => calls.open({ file, use, lockWaitMs })).catch(
-      (error: unknown) => {
-        void this.#end(started, unavailable(threadEnded));
-        throw error;
-      },
-    ));
-    return this.#ask(started, call, timeoutMs);
-  }
-
-  #ask<Result>(started: Started, call: (calls: Calls) => Promise<Result>, timeoutMs = this.#options.timeoutMs) {
-    if (this.#started !== started) return Promise.reject(unavailable(threadEnded));
     const giveUp = () => this.#end(started, unavailable(`${this.#options.file} did not answer in ${timeoutMs} ms`));
     return call(started.calls).finally(afterRunning(timeoutMs, () => void giveUp()));
   }
@@ -120,8 +106,6 @@ export class SqliteThread {
     await started.worker.terminate();
   }
 }
-
-const threadEnded = 'the thread of the database ended';
 
 function unavailable(message: string): StoreError {
   return new StoreError('unavailable', message);

@@ -2,7 +2,7 @@
  * A thread with one connection to the file, because node:sqlite blocks the thread it runs in. A whole transaction is one message, so the
  * lock is held while SQLite works, and never while a message travels.
  */
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { createBirpc } from 'birpc';
 import type { JoinedSelects, SqlValue, WriteTransaction } from '../engine.ts';
 import { SqliteConnection } from './sqlite-connection.ts';
@@ -16,24 +16,16 @@ export interface SqliteFailure {
   readonly resultCode: number;
 }
 
-let connection: SqliteConnection | null = null;
+let connection: SqliteConnection | undefined;
+/** The first call opens the file. If that fails, the next call tries again. */
+const opened = (): SqliteConnection => (connection ??= new SqliteConnection(workerData));
 
 const calls = {
-  open: (options: ConstructorParameters<typeof SqliteConnection>[0]) =>
-    void (connection = new SqliteConnection(options)),
   execute: (sql: string, parameters: readonly SqlValue[]) => opened().execute(sql, parameters),
   write: (transaction: WriteTransaction) => opened().write(transaction),
   read: (reads: readonly JoinedSelects[]) => [...opened().read(reads)],
-  close: (): void => {
-    opened().close();
-    connection = null;
-  },
+  close: () => connection?.close(),
 };
-
-function opened(): SqliteConnection {
-  if (connection === null) throw new Error('the file is not open');
-  return connection;
-}
 
 function failureOf(error: unknown): SqliteFailure {
   const resultCode = error instanceof Error && 'errcode' in error ? Number(error.errcode) : 0;
