@@ -24,11 +24,12 @@ import { ReadyPort } from './http/ready-port.ts';
 import { newClientCounts } from './clients/client-counts.ts';
 import { ClientAddresses, clientAt } from './http/client-addresses.ts';
 import { SlowConsumers } from './http/slow-consumers.ts';
-import { SlowResponses } from './http/slow-responses.ts';
+import { paceWatcher } from './http/slow-responses.ts';
 import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from './http/public-port.ts';
 import {
   refuse,
   refuseEncoding,
+  refuseGraphqlMethod,
   refuseMethod,
   refuseOrigin,
   reply,
@@ -125,7 +126,7 @@ export class Gateway {
     this.#requestIds = new RequestIds(service.nodeId, { first: position, step: counts.connections.length });
     const { access, engine } = this;
     const slowConsumers = new SlowConsumers();
-    const slowResponses = new SlowResponses(slowConsumers, log);
+    const watchPace = paceWatcher(slowConsumers, log);
     this.#connections = new IdleConnections(() => httpConnectionsFor(engine.budget.stats().bytesMax));
     const admission = (this.#admission = new Admission({
       access,
@@ -133,10 +134,10 @@ export class Gateway {
       rate: this.#rate,
       budget: engine.budget,
       connections: this.#connections,
-      slowResponses,
+      watchPace,
       bodyBytesMax: config.limits.requestBodyBytesMax,
     }));
-    this.#graphql = new GraphqlRoute({ engine, access, watchPace: (exchange) => slowResponses.watch(exchange) });
+    this.#graphql = new GraphqlRoute({ engine, access, watchPace });
     this.#routes = services.flatMap(({ routes = [] }) => routes);
     const { asyncFunctions } = options;
     this.#routesOfApp = options.routes ?? [];
@@ -305,7 +306,7 @@ export class Gateway {
         'send POST requests with content-type application/json; some other types could come from a foreign page without a preflight';
       return refuse(exchange, { status: 415, code: 'BAD_INPUT', message });
     }
-    if (method !== 'GET' && method !== 'POST') return refuseMethod(exchange);
+    if (method !== 'GET' && method !== 'POST') return refuseGraphqlMethod(exchange);
     if (wholeAnswerType(headers.accept) === null && !takesOneOf(answerTypes, headers.accept)) {
       const message = `this URL answers only with the types ${answerTypes.join(', ')}`;
       return refuse(exchange, { status: 406, code: 'BAD_INPUT', message });
@@ -341,10 +342,7 @@ export class Gateway {
   async #onModuleRoute(exchange: Exchange, route: Extract<Route, { path: string }>): Promise<void> {
     const { request } = exchange;
     if (this.#isOfPage(exchange, route.method)) return;
-    if (request.method !== route.method) {
-      const message = `only ${route.method} is allowed here`;
-      return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: route.method } });
-    }
+    if (request.method !== route.method) return refuseMethod(exchange, route.method);
     const { operations } = route;
     const needs =
       route.method === 'GET'
@@ -370,9 +368,7 @@ export class Gateway {
 
   async #onRead(exchange: Exchange, answer: () => void | Promise<void>): Promise<void> {
     const { method } = exchange.request;
-    if (method === 'GET' || method === 'HEAD') return answer();
-    const headers = { allow: 'GET, HEAD' };
-    return refuse(exchange, { status: 405, code: 'BAD_INPUT', message: `${method} is not allowed here`, headers });
+    return method === 'GET' || method === 'HEAD' ? answer() : refuseMethod(exchange, 'GET, HEAD');
   }
 
   #onReady(exchange: Exchange): void {

@@ -15,7 +15,8 @@ import type { RateLimit } from '../clients/rate-limit.ts';
 import { refuse, refuseHaste, refuseLarge, refuseStranger, type Exchange } from './reply.ts';
 import { wholeBody } from './request-body.ts';
 import { memoryOf, openMemory, reserve } from './request-memory.ts';
-import type { SlowResponses } from './slow-responses.ts';
+import { downloadBehindMsMax } from './slow-consumers.ts';
+import type { WatchPace } from './slow-responses.ts';
 
 export interface Needs {
   /**
@@ -50,7 +51,7 @@ interface AdmissionOptions {
   readonly rate: RateLimit;
   readonly budget: MemoryBudget;
   readonly connections: IdleConnections;
-  readonly slowResponses: SlowResponses;
+  readonly watchPace: WatchPace;
   readonly bodyBytesMax: number;
 }
 
@@ -96,12 +97,12 @@ export class Admission {
 
   /** Counts the memory of the request, and of its body. */
   #hold(exchange: Exchange, needs: Needs, admitted: Admitted<Client>): MaybePromise<Admitted<Client> | null> {
-    const { bodyBytesMax, budget, connections, slowResponses } = this.#options;
+    const { bodyBytesMax, budget, connections, watchPace } = this.#options;
     const { client, address } = admitted;
     if (needs.isVital === true && client.role === 'operate') return admitted;
     if (!openMemory(exchange, budget.open(client.name, clientAt(address)))) return null;
     connections.onAdmitted(exchange.request.socket, memoryOf(exchange));
-    if (needs.answer === 'download') slowResponses.watchDownload(exchange);
+    if (needs.answer === 'download') watchPace(exchange, downloadBehindMsMax);
     if (needs.body === 'none') return admitted;
     if (needs.body === 'streamed')
       return andThen(reserve(exchange, 'body', estimatedBytes.transfer), (hasRoom) => (hasRoom ? admitted : null));

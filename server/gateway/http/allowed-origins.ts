@@ -103,7 +103,7 @@ export class AllowedOrigins {
     const members = this.#service.clusterState().members.map((member) => member.report.publicUrl);
     const { publicUrl, publicUrls, siteUrl = publicUrl } = this.#config;
     const texts = new Set([publicUrl, siteUrl, ...publicUrls.values(), ...members]);
-    return [...texts].flatMap((text) => (URL.canParse(text) ? [new URL(text)] : []));
+    return [...texts].flatMap((text) => URL.parse(text) ?? []);
   }
 }
 
@@ -123,17 +123,13 @@ function originsOf(url: URL): readonly string[] {
 }
 
 /** The name in a `Host` header. Null if the header is missing or is not a valid host. */
-const nameOf = memoized((host) => {
-  if (host === undefined || !URL.canParse(`http://${host}`)) return null;
-  return new URL(`http://${host}`).hostname;
-});
+const nameOf = memoized((host = '') => URL.parse(`http://${host}`)?.hostname ?? null);
 
 /**
  * The origin in a form that can be compared; null if it is none. All names of this machine are treated as `localhost`: a page opened at
  * localhost may query a node that is known as 127.0.0.1. Apps in a web view have a scheme of their own, as in `capacitor://localhost`.
  */
 function canonicalOrigin(origin: string): string | null {
-  if (!URL.canParse(origin)) return null;
-  const { protocol, hostname, port } = new URL(origin);
+  const { protocol, hostname = '', port } = URL.parse(origin) ?? {};
   return hostname === '' ? null : `${protocol}//${loopbackNames.has(hostname) ? 'localhost' : hostname}:${port}`;
 }

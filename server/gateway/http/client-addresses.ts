@@ -15,15 +15,11 @@ export class ClientAddresses {
 
   /** `trustedProxies`: IP addresses, and networks such as `10.0.0.0/8`. The caller has validated them. */
   constructor(trustedProxies: readonly string[]) {
-    if (trustedProxies.length === 0) {
-      this.#proxies = null;
-      return;
-    }
-    this.#proxies = new BlockList();
+    this.#proxies = trustedProxies.length === 0 ? null : new BlockList();
     for (const text of trustedProxies) {
       const [address = '', prefix] = text.split('/');
-      if (prefix === undefined) this.#proxies.addAddress(address, familyOf(address));
-      else this.#proxies.addSubnet(address, Number(prefix), familyOf(address));
+      if (prefix === undefined) this.#proxies?.addAddress(address, familyOf(address));
+      else this.#proxies?.addSubnet(address, Number(prefix), familyOf(address));
     }
   }
 

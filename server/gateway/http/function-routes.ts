@@ -14,7 +14,7 @@ import type { Access } from './access.ts';
 import type { Admission } from './admission.ts';
 import { clientAt } from './client-addresses.ts';
 import type { Client } from '../clients/client.ts';
-import { commonHeaders, refuse, refuseWith, type Exchange } from './reply.ts';
+import { commonHeaders, refuseMethod, refuseWith, type Exchange } from './reply.ts';
 import { unanswered } from '../memory/memory-errors.ts';
 import { memoryOf } from './request-memory.ts';
 
@@ -66,15 +66,7 @@ export class FunctionRoutes {
     const { request, response } = exchange;
     const { admission, config } = this.#options;
     const route = asked.routes.find(({ method }) => method === routeMethod(request));
-    if (route === undefined) {
-      const allow = methodsOf(asked.routes);
-      return refuse(exchange, {
-        status: 405,
-        code: 'BAD_INPUT',
-        message: `only ${allow} is allowed here`,
-        headers: { allow },
-      });
-    }
+    if (route === undefined) return refuseMethod(exchange, methodsOf(asked.routes));
     // Other services send tokens of their own, so an open route also takes an unknown one.
     const needed = route.visitors ? 'anybody' : 'write';
     const needs = { client: needed, operations: 1, body: 'whole', answer: 'download', isLinked: true } as const;

@@ -81,10 +81,7 @@ export class PublicPort {
       const hasMoreTime = answer !== undefined && slowBodies.has(answer.req) && !answer.req.complete;
       if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !hasMoreTime) endUnreadable(error.code, socket, answer);
     });
-    this.server.on('upgrade', (request, socket, head) => {
-      if (isWebSocket(request)) this.#handlers.onUpgrade(request, socket, head);
-      else readAgainWithoutOffer(this.server, { request, socket, head });
-    });
+    this.server.on('upgrade', (request, socket, head) => this.#handlers.onUpgrade(request, socket, head));
   }
 
   /** Rejects if the port is not available (EADDRINUSE). */
@@ -156,20 +153,6 @@ export class PublicPort {
 /** Java's HttpClient and others offer HTTP/2 with their first request (`Upgrade: h2c`). A server may ignore such an offer (RFC 9110, 7.8). */
 function isWebSocket({ headers }: IncomingMessage): boolean {
   return headers.upgrade?.toLowerCase() === 'websocket';
-}
-
-/** A Node without `shouldUpgradeCallback` hands over the connection for every protocol. The server gets it again, with the request without its offer. */
-function readAgainWithoutOffer(
-  server: Server,
-  { request, socket, head }: { readonly request: IncomingMessage; readonly socket: Duplex; readonly head: Buffer },
-): void {
-  const { method, url, rawHeaders } = request;
-  const lines = [`${method} ${url} HTTP/1.1`];
-  for (let position = 0; position < rawHeaders.length; position += 2)
-    if (!/^(upgrade|connection|http2-settings)$/i.test(rawHeaders[position] ?? ''))
-      lines.push(`${rawHeaders[position]}: ${rawHeaders[position + 1]}`);
-  socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
-  server.emit('connection', socket);
 }
 
 /** Why a node does not take part in its cluster yet. With a `code`, this will not change until an operator does what the reason says. */

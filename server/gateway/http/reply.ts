@@ -86,12 +86,13 @@ const statusOf: Partial<Record<ErrorCode, number>> = {
 /** Rejects a request to a route with the status that fits the error. */
 export function refuseWith(
   exchange: Exchange,
-  { code, details, message }: GraphError,
+  { code, details, message }: Pick<GraphError, 'code' | 'details' | 'message'>,
   given: Readonly<Record<string, string>> = {},
+  statuses = statusOf,
 ): void {
   const seconds = details['retryAfterSeconds'];
   const headers = typeof seconds === 'number' ? { ...given, 'retry-after': String(seconds) } : given;
-  refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
+  refuse(exchange, { status: statuses[code] ?? 503, code, message, details, headers });
 }
 
 /** One request and its answer. */
@@ -117,13 +118,8 @@ export function refuseStranger(exchange: Exchange, reason: TokenProblem | GraphE
 }
 
 export function refuseHaste(exchange: Exchange, retryAfterSeconds: number): void {
-  refuse(exchange, {
-    status: 429,
-    code: 'RATE_LIMITED',
-    message: rateLimitedMessage(retryAfterSeconds),
-    headers: { 'retry-after': String(retryAfterSeconds) },
-    details: { retryAfterSeconds },
-  });
+  const message = rateLimitedMessage(retryAfterSeconds);
+  refuseWith(exchange, { code: 'RATE_LIMITED', message, details: { retryAfterSeconds } });
 }
 
 export function refuseOrigin(exchange: Exchange): void {
@@ -136,7 +132,12 @@ export function refuseLarge(exchange: Exchange, bytesMax: number): void {
   refuse(exchange, { status: 413, code: 'TOO_LARGE', message: `a request may have at most ${bytesMax} bytes` });
 }
 
-export function refuseMethod(exchange: Exchange): void {
+/** `allow`: the methods of the route. */
+export function refuseMethod(exchange: Exchange, allow: string): void {
+  refuse(exchange, { status: 405, code: 'BAD_INPUT', message: `only ${allow} is allowed here`, headers: { allow } });
+}
+
+export function refuseGraphqlMethod(exchange: Exchange): void {
   const { request, response } = exchange;
   // With `singleConnection: true`, the library graphql-sse uses PUT to reserve one stream for all subscriptions.
   const isReservation = request.method === 'PUT';

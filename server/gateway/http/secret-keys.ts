@@ -9,7 +9,5 @@ export function secretKeys(secret: Uint8Array): (header: { readonly alg: string 
     crypto.subtle.importKey('raw', Uint8Array.from(secret), { name: 'HMAC', hash }, false, ['verify']);
   // jose asks only for the algorithms that are allowed.
   const keys = new Map<string, Promise<CryptoKey>>();
-  return ({ alg }) => {
-    return keys.getOrInsertComputed(alg, () => importFor(alg.replace('HS', 'SHA-')));
-  };
+  return ({ alg }) => keys.getOrInsertComputed(alg, () => importFor(alg.replace('HS', 'SHA-')));
 }

@@ -3,26 +3,20 @@ import type { ServerResponse } from 'node:http';
 import type { Log } from '#server/observability/logger.ts';
 import type { Exchange } from './reply.ts';
 import { allowEviction } from './request-memory.ts';
-import { downloadBehindMsMax, takenBytes, type SlowConsumers } from './slow-consumers.ts';
+import { takenBytes, type SlowConsumers } from './slow-consumers.ts';
 
 /** A client that reads too slowly is disconnected. For this long it can still read the reason. */
 const farewellMs = 1_000;
 
-export class SlowResponses {
-  readonly #consumers: SlowConsumers;
-  readonly #log: Log;
-  readonly #watched = new WeakSet<ServerResponse>();
+/** Watches a response, which a full node may end even earlier. `patienceMs`: how long its client may take nothing. */
+export type WatchPace = (exchange: Exchange, patienceMs?: number) => void;
 
-  constructor(consumers: SlowConsumers, log: Log) {
-    this.#consumers = consumers;
-    this.#log = log;
-  }
-
-  /** A full node may end the response even earlier. `patienceMs`: how long its client may take nothing. */
-  watch(exchange: Exchange, patienceMs?: number): void {
+export function paceWatcher(consumers: SlowConsumers, log: Log): WatchPace {
+  const watched = new WeakSet<ServerResponse>();
+  return (exchange, patienceMs) => {
     const { request, response } = exchange;
-    if (response.destroyed || this.#watched.has(response)) return;
-    this.#watched.add(response);
+    if (response.destroyed || watched.has(response)) return;
+    watched.add(response);
     allowEviction(exchange);
     const { socket } = request;
     const consumer = {
@@ -30,17 +24,13 @@ export class SlowResponses {
       isBehind: () => response.writableLength > 0 || socket.destroyed,
       taken: () => takenBytes(socket),
       cutOff: () => {
-        this.#log.warn({}, 'a client that did not read its answer was disconnected');
+        log.warn({}, 'a client that did not read its answer was disconnected');
         endSlow(response);
       },
     };
-    this.#consumers.watch(consumer);
-    response.once('close', () => this.#consumers.forget(consumer));
-  }
-
-  watchDownload(exchange: Exchange): void {
-    this.watch(exchange, downloadBehindMsMax);
-  }
+    consumers.watch(consumer);
+    response.once('close', () => consumers.forget(consumer));
+  };
 }
 
 /**

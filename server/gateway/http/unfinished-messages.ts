@@ -1,16 +1,14 @@
 import type { Duplex } from 'node:stream';
 import type { RawData, WebSocket } from 'ws';
 import type { Reservation } from '../memory/reservation.ts';
+import type { WebSocketTransport } from './web-socket-transport.ts';
 
 interface Options {
   readonly socket: WebSocket;
   readonly connection: Duplex;
   /** Opens a reservation for the client that has the connection now. */
   readonly open: () => Reservation;
-  /** Ends the connection if a full node needs the memory. */
-  readonly evict: () => void;
-  /** Called if the memory has not come in time. */
-  readonly onRefused: (socket: WebSocket, memory: Reservation) => void;
+  readonly transport: Pick<WebSocketTransport, 'evict' | 'refuseForMemory'>;
 }
 
 /** What a received chunk takes beside its bytes. */
@@ -20,7 +18,7 @@ const chunkBytes = 256;
  * Counts the part of a message that has arrived, and stops reading while the client's share has no room for it. The
  * library collects these parts without telling, so they are what the connection has received beyond the whole frames.
  */
-export function countUnfinishedMessages({ socket, connection, open, evict, onRefused }: Options): void {
+export function countUnfinishedMessages({ socket, connection, open, transport }: Options): void {
   let [unfinished, chunks, lastChunk] = [0, 0, 0];
   let memory: Reservation | null = null;
   const release = (): void => {
@@ -31,7 +29,7 @@ export function countUnfinishedMessages({ socket, connection, open, evict, onRef
   const waitFor = async (reservation: Reservation, bytes: number): Promise<void> => {
     socket.pause();
     if ((await reservation.waitToResize('body', bytes)) || reservation !== memory) socket.resume();
-    else onRefused(socket, reservation);
+    else transport.refuseForMemory(reservation);
   };
   connection.prependListener('data', ({ length }: Buffer) => void (unfinished += lastChunk = length));
   socket.on('ping', onFrame).on('pong', onFrame).once('close', release);
@@ -46,7 +44,7 @@ export function countUnfinishedMessages({ socket, connection, open, evict, onRef
     if (socket.readyState !== socket.OPEN) return;
     if (unfinished === 0) return release();
     const bytes = unfinished + chunkBytes * ++chunks;
-    (memory ??= open()).evictBy(evict);
+    (memory ??= open()).evictBy(transport.evict);
     if (!memory.tryResize('body', bytes)) void waitFor(memory, bytes);
   });
 }

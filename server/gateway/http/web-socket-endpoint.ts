@@ -5,6 +5,7 @@ import { GraphQLError, OperationTypeNode } from 'graphql';
 import type { ExecutionArgs, ExecutionResult, GraphQLErrorExtensions } from 'graphql';
 import { GRAPHQL_TRANSPORT_WS_PROTOCOL, handleProtocols, makeServer, type Server } from 'graphql-ws';
 import { WebSocketServer, type WebSocket } from 'ws';
+import * as is from '#consensus/collections/checks.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { ownCopy } from '#server/graph/heap-bytes.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -13,8 +14,6 @@ import type { OperationEngine } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
 import type { LiveProgress, OperationRequest } from '../execution/operation-plan.ts';
 import { takenWith, type Results } from '../result-stream.ts';
-import { estimatedBytes } from '../memory/estimates.ts';
-import { nodeIsFull } from '../memory/memory-errors.ts';
 import type { Reservation } from '../memory/reservation.ts';
 import { bearerToken, type Access, type Held } from './access.ts';
 import type { KnownClient } from '../clients/client.ts';
@@ -258,7 +257,6 @@ export class WebSocketEndpoint {
       cutOff: () => transport.cutOff(),
     };
     const token = new HeldToken({ access, engine, socket });
-    const memory = new ConnectionMemory(socket, transport);
     const extra: Extra = {
       ...from,
       transport,
@@ -280,15 +278,15 @@ export class WebSocketEndpoint {
           holder = client.name;
         }
         extra.token = given;
-        if (!memory.moveTo(open(), extra)) return false;
+        if (!transport.countConnection(open(), [from.headerToken, from.origin, given])) return false;
         extra.client = client;
         token.hold(extra, client, given);
         return true;
       },
     };
     // What the visitors at its address hold must not keep a person from saying who they are.
-    memory.moveTo(engine.budget.open(`connecting ${holder}`, holder), extra);
-    countUnfinishedMessages({ socket, connection, open, evict: transport.evict, onRefused: refuseForMemory });
+    transport.countConnection(engine.budget.open(`connecting ${holder}`, holder), [from.headerToken, from.origin]);
+    countUnfinishedMessages({ socket, connection, open, transport });
     // A subscription on a node that is cut off from the cluster is silent, as if nothing happened. The pong shows the difference.
     const onPing = (payload: unknown = pongOf(engine, extra)) =>
       transport.send(JSON.stringify({ type: 'pong', payload }));
@@ -299,7 +297,6 @@ export class WebSocketEndpoint {
     socket.once('close', (code, reason) => {
       stopPinging();
       token.letGo();
-      memory.release();
       slowConsumers.forget(consumer);
       this.#connected.giveBack(holder);
       left.abort();
@@ -376,41 +373,6 @@ function track(execution: Promise<unknown>, running: Set<Promise<unknown>>): voi
 
 const empty = (): ExecutionResult => ({});
 
-/** The memory of a connection itself. It counts for the IP address until the client has identified itself. */
-class ConnectionMemory {
-  readonly #socket: WebSocket;
-  readonly #transport: WebSocketTransport;
-  #reservation: Reservation | null = null;
-
-  constructor(socket: WebSocket, transport: WebSocketTransport) {
-    this.#socket = socket;
-    this.#transport = transport;
-  }
-
-  /** Closes the connection, and returns false, if there is no room for it. */
-  moveTo(reservation: Reservation, { headerToken, origin, token }: Extra): boolean {
-    this.release();
-    this.#reservation = reservation;
-    const characters = (headerToken?.length ?? 0) + (origin?.length ?? 0) + (token?.length ?? 0);
-    const hasRoom = reservation.tryKeep(
-      'connection',
-      estimatedBytes.webSocket + characters * estimatedBytes.perCharacter,
-    );
-    if (hasRoom) reservation.evictBy(this.#transport.evict);
-    else refuseForMemory(this.#socket, reservation);
-    return hasRoom;
-  }
-
-  release(): void {
-    this.#reservation?.release();
-  }
-}
-
-function refuseForMemory(socket: WebSocket, memory: Reservation): void {
-  const isFull = memory.refusal() === nodeIsFull;
-  end(socket, closeCodes.tryAgainLater, isFull ? 'this node is full' : 'no memory left for this client');
-}
-
 function refuse(socket: WebSocket, problem: TokenProblem | GraphError): void {
   if (typeof problem === 'string') end(socket, closeCodes.forbidden, tokenProblems[problem]);
   else end(socket, closeCodes.tryAgainLater, `the token could not be checked: ${problem.code}`);
@@ -459,9 +421,7 @@ const tokenNames = ['token', 'authToken', 'Authorization', 'authorization'] as c
 /** The token in `connectionParams`, bare or after `Bearer`. Some clients put the headers that they would send over HTTP into `headers`. */
 function socketToken(parameters: Readonly<Record<string, unknown>> = {}): string | undefined {
   const { headers } = parameters;
-  const sources = [parameters, typeof headers === 'object' && headers !== null ? headers : {}] as readonly Readonly<
-    Record<string, unknown>
-  >[];
+  const sources = is.record(headers) ? [parameters, headers] : [parameters];
   const given = sources
     .flatMap((source) => tokenNames.map((name) => source[name]))
     .find((value) => typeof value === 'string');

@@ -8,6 +8,7 @@ import type { Log } from '#server/observability/logger.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import type { SentOperation } from '../execution/operation-engine.ts';
 import { estimatedBytes, parsedJsonBytes, shortTextLengthMax } from '../memory/estimates.ts';
+import { nodeIsFull } from '../memory/memory-errors.ts';
 import type { Reservation } from '../memory/reservation.ts';
 import { joinedBytes, resultPieces } from './result-text.ts';
 
@@ -57,6 +58,7 @@ export class WebSocketTransport implements LibrarySocket {
   readonly #keys = new Map<string, string>();
   readonly #ids = new Map<string, string>();
   #lastKey = 0;
+  #ofConnection: Reservation | null = null;
 
   /** `open`: opens a reservation for the client that has the connection now. */
   constructor(socket: WebSocket, open: () => Reservation, log: Log) {
@@ -64,6 +66,7 @@ export class WebSocketTransport implements LibrarySocket {
     this.#socket = socket;
     this.#open = open;
     this.#log = log;
+    socket.once('close', () => this.#ofConnection?.release());
   }
 
   get operations(): number {
@@ -79,6 +82,22 @@ export class WebSocketTransport implements LibrarySocket {
     this.#socket.close(closeCodes.tryAgainLater, 'this node is full, and this client held the most memory');
     this.#socket.terminate();
   };
+
+  /** Counts the connection itself, with the strings that it keeps, in this reservation. Closes it, and returns false, if there is no room. */
+  countConnection(memory: Reservation, kept: readonly (string | undefined)[]): boolean {
+    this.#ofConnection?.release();
+    this.#ofConnection = memory;
+    const bytes = estimatedBytes.webSocket + kept.join('').length * estimatedBytes.perCharacter;
+    const hasRoom = memory.tryKeep('connection', bytes);
+    if (hasRoom) memory.evictBy(this.evict);
+    else this.refuseForMemory(memory);
+    return hasRoom;
+  }
+
+  refuseForMemory(memory: Reservation): void {
+    const isFull = memory.refusal() === nodeIsFull;
+    end(this.#socket, closeCodes.tryAgainLater, isFull ? 'this node is full' : 'no memory left for this client');
+  }
 
   /** Disconnects a client that does not read. */
   cutOff(): void {

@@ -4,7 +4,7 @@ import { hasEntityTag } from '#server/gateway/http/entity-tags.ts';
 import { allowSlowBody, replyJson } from '#server/gateway/http/public-port.ts';
 import { rateLimitedMessage, type RateLimit } from '#server/gateway/clients/rate-limit.ts';
 import { replyFile } from '#server/gateway/http/reply-file.ts';
-import { refuse, reply, type Exchange } from '#server/gateway/http/reply.ts';
+import { refuse, refuseWith, reply, type Exchange } from '#server/gateway/http/reply.ts';
 import { dropBody } from '#server/gateway/http/dropped-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
@@ -237,12 +237,6 @@ function refusing<Rest extends unknown[]>(serve: (exchange: Exchange, ...rest: R
   return (exchange, ...rest) =>
     serve(exchange, ...rest).catch((error: unknown) => {
       if (!(error instanceof GraphError)) throw error;
-      const { code, details, message } = error;
-      const seconds = details['retryAfterSeconds'];
-      const headers = {
-        'cache-control': 'no-store',
-        ...(typeof seconds === 'number' && { 'retry-after': String(seconds) }),
-      };
-      refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
+      refuseWith(exchange, error, { 'cache-control': 'no-store' }, statusOf);
     });
 }

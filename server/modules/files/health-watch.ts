@@ -27,12 +27,8 @@ export class HealthWatch {
 
   /** Whether each part works. Null: the app does not need it, or it has not been checked yet. */
   stats(): Record<HealthCheck['part'], boolean | null> {
-    const byPart = new Map([...this.#passed].map(([{ part }, passed]) => [part, passed]));
-    return {
-      decoder: byPart.get('decoder') ?? null,
-      store: byPart.get('store') ?? null,
-      disk: byPart.get('disk') ?? null,
-    };
+    const checked = Object.fromEntries(this.#passed.entries().map(([{ part }, passed]) => [part, passed]));
+    return { decoder: null, store: null, disk: null, ...checked };
   }
 
   stop(): void {
