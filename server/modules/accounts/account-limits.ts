@@ -4,38 +4,34 @@ import { foldedEmail } from '#server/graph/email.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
-import type { RateLimit } from '#server/gateway/clients/rate-limit.ts';
 
 export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
   readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;
 }
 
-type Counted =
-  | 'attemptsFromAddress'
-  | 'attemptsOfPair'
-  | 'attemptsForAccount'
-  | 'signUps'
-  | 'links'
-  | 'linksOfPair'
-  | 'recipients';
+/** The limits, each as a count within so many seconds. */
+function openLimits({ limits, rateLimit }: AccountLimitsOptions) {
+  return {
+    attemptsFromAddress: rateLimit(50, 250),
+    attemptsOfPair: rateLimit(10, 300),
+    attemptsForAccount: rateLimit(100, 300),
+    signUps: rateLimit(limits.signUpsPerHourMax, 3_600),
+    links: rateLimit(30, 3_600),
+    linksOfPair: rateLimit(5, 3_600),
+    recipients: rateLimit(10, 3_600),
+  };
+}
+type Limits = ReturnType<typeof openLimits>;
 
 /** A link that the client at an IP address asks for. */
 type AskedLink = Readonly<Record<'address' | 'email', string>>;
 
 /** How often somebody may try a password, ask for a link or create an account. All threads of a node count together. */
 export class AccountLimits {
-  readonly #limits: Readonly<Record<Counted, RateLimit>>;
+  readonly #limits: Limits;
 
-  constructor({ limits, rateLimit }: AccountLimitsOptions) {
-    this.#limits = {
-      attemptsFromAddress: rateLimit(50, 250),
-      attemptsOfPair: rateLimit(10, 300),
-      attemptsForAccount: rateLimit(100, 300),
-      signUps: rateLimit(limits.signUpsPerHourMax, 3_600),
-      links: rateLimit(30, 3_600),
-      linksOfPair: rateLimit(5, 3_600),
-      recipients: rateLimit(10, 3_600),
-    };
+  constructor(options: AccountLimitsOptions) {
+    this.#limits = openLimits(options);
   }
 
   /** Throws RATE_LIMITED. The IP address counts first, so that one IP address cannot fill the other tables with invented names. */
@@ -72,7 +68,7 @@ export class AccountLimits {
     this.#count('signUps', address, 'new accounts from this IP address');
   }
 
-  #count(counted: Counted, key: string, what: string): void {
+  #count(counted: keyof Limits, key: string, what: string): void {
     const retryAfterSeconds = this.#limits[counted].take(key);
     if (retryAfterSeconds > 0)
       throw new GraphError('RATE_LIMITED', `too many ${what}: try again in ${retryAfterSeconds} s`, {

@@ -37,6 +37,9 @@ interface AccountsOptions extends PeopleOptions, AccountLimitsOptions, LinkSetti
   readonly log: OpenIdOptions['log'];
 }
 
+/** The arguments of a mutation. */
+export type Given<Name extends string, Value = string> = Readonly<Record<Name, Value>>;
+
 /** Commits a new person with their account, acting under the name. */
 type CreatePerson = (withAccount: PropertyChanges, name: string) => Promise<Created>;
 
@@ -61,13 +64,13 @@ export interface Proof {
   readonly answer?: string | null;
 }
 
-export interface OpenIdRequest extends Proof {
+interface OpenIdRequest extends Proof {
   readonly returnTo: string;
   readonly provider?: string | null;
 }
 
 /** What an operator changes. What is null or absent stays as it is. */
-export interface AccountSettings {
+interface AccountSettings {
   readonly name: string;
   readonly operates?: boolean | null;
   readonly password?: string | null;
@@ -170,7 +173,7 @@ export class Accounts implements ModuleService {
   }
 
   /** `name`: that of the account, or its confirmed email address. */
-  async signIn(caller: Caller, name: string, password: string): Promise<SignedIn> {
+  async signIn(caller: Caller, { name, password }: Given<'name' | 'password'>): Promise<SignedIn> {
     const find = async () => {
       const [first = null, second = null] = await this.#people.meantBy(name);
       // An email address may be confirmed by one account and be the name of another. Both are always tried, so that the time does not tell.
@@ -179,10 +182,7 @@ export class Accounts implements ModuleService {
     return this.sessions.begin(this.sessions.of(await this.#verify(caller, { name, password, find })));
   }
 
-  async changePassword(
-    caller: Caller,
-    { next, password }: { readonly next: string; readonly password: string },
-  ): Promise<SignedIn> {
+  async changePassword(caller: Caller, { next, password }: Given<'next' | 'password'>): Promise<SignedIn> {
     const change = async (): Promise<Session | null> =>
       this.#setPassword(caller, await this.#ownWith(caller, password), { password: next });
     const session = await change().catch((error: unknown) => this.throwUnlessDone(caller, error));
@@ -191,10 +191,7 @@ export class Accounts implements ModuleService {
     return this.sessions.begin(session ?? (await this.#sessionOfRetry(caller, await find(), next)));
   }
 
-  async resetPassword(
-    caller: Caller,
-    { code, password }: { readonly code: string; readonly password: string },
-  ): Promise<SignedIn> {
+  async resetPassword(caller: Caller, { code, password }: Given<'code' | 'password'>): Promise<SignedIn> {
     this.#limits.countAttemptFrom(caller.address);
     const id = personOfCode(code);
     const reset = async (): Promise<Session | null> => {
@@ -217,7 +214,7 @@ export class Accounts implements ModuleService {
   }
 
   /** Ends the token and the renewal of one device. */
-  async signOut(caller: Caller, renewal: string): Promise<void> {
+  async signOut(caller: Caller, { renewal }: Given<'renewal'>): Promise<void> {
     const session = await this.sessions.ofRenewal(renewal);
     await this.#writer.commit({ ...caller, session }, session.person, { signedOutDevice: session.device });
   }
@@ -227,10 +224,7 @@ export class Accounts implements ModuleService {
   }
 
   /** It needs a proof, since the email address outlives the session. */
-  async requestEmailConfirmation(
-    caller: Caller,
-    { email, ...proof }: Proof & { readonly email: string },
-  ): Promise<void> {
+  async requestEmailConfirmation(caller: Caller, { email, ...proof }: Proof & Given<'email'>): Promise<void> {
     await this.links.requestConfirmation(caller, (await this.#proven(caller, proof)).person, email);
   }
 
@@ -238,7 +232,7 @@ export class Accounts implements ModuleService {
    * It needs the session, or the password if the link is opened on another device. Otherwise whoever owns a mistyped email address could confirm it and
    * reset the password, and the owner of an address could be tricked into confirming a stranger's account.
    */
-  async confirmEmail(caller: Caller, code: string, password: string | null): Promise<void> {
+  async confirmEmail(caller: Caller, { code, password = null }: Proof & Given<'code'>): Promise<void> {
     if (password === null && caller.session === null && caller.subject === null)
       throw new GraphError('FORBIDDEN', 'sign in first, or give the password');
     if (password === null) return this.links.confirm(caller, await this.#own(caller), code);
@@ -306,13 +300,13 @@ export class Accounts implements ModuleService {
   }
 
   /** What the browser needs to sign in with a passkey, or with a password, to create one: a passkey outlives the session. */
-  async passkeyOptions(caller: Caller, site: string, password: string | null): Promise<object> {
+  async passkeyOptions(caller: Caller, { site, password = null }: Proof & Given<'site'>): Promise<object> {
     if (password === null) return this.#passkeys.optionsForKnown(site);
     const person = await this.#ownWith(caller, password);
     return this.#passkeys.optionsForNew(site, this.sessions.of(person), accountOf(person)?.passkeys ?? []);
   }
 
-  async signInWithPasskey(caller: Caller, answer: unknown): Promise<SignedIn> {
+  async signInWithPasskey(caller: Caller, { answer }: Given<'answer', unknown>): Promise<SignedIn> {
     const id = personIn(answer);
     this.#limits.countAttempt({ address: caller.address, name: `passkeys of ${id}` });
     const person = await this.#people.latest(id);
@@ -323,7 +317,7 @@ export class Accounts implements ModuleService {
     return this.sessions.begin(this.sessions.of(person));
   }
 
-  async addPasskey(caller: Caller, answer: unknown): Promise<void> {
+  async addPasskey(caller: Caller, { answer }: Given<'answer', unknown>): Promise<void> {
     const session = this.sessions.of(await this.#own(caller));
     const change = await this.#passkeys.created(answer, { origin: caller.origin, session });
     await this.#writer.commit({ ...caller, session }, session.person, change);
@@ -473,7 +467,7 @@ export class Accounts implements ModuleService {
     if (typeof password === 'string') return { person: await this.#ownWith(caller, password) };
     const person = await this.#own(caller);
     if (passkey) {
-      if ((await this.signInWithPasskey(caller, passkey)).person === person.id) return { person };
+      if ((await this.signInWithPasskey(caller, { answer: passkey })).person === person.id) return { person };
       throw new GraphError('FORBIDDEN', 'this passkey does not belong to your account');
     }
     if (!attempt && !answer && this.signInLinks.canProveByLink(person)) {

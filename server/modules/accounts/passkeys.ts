@@ -1,3 +1,4 @@
+import * as is from '#consensus/collections/checks.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { AccountChange, Passkey } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -18,6 +19,8 @@ interface Sender {
   /** Its header `Origin`. */
   readonly origin: string | null;
 }
+
+const isClientData = is.fields({ challenge: is.string, origin: is.string });
 
 const challengeSeconds = 5 * 60;
 /** The longest host name (RFC 1035, 2.3.4). */
@@ -77,7 +80,7 @@ export class Passkeys {
   async used(answer: unknown, sender: Sender & { readonly passkeys: readonly Passkey[] }): Promise<AccountChange> {
     const { verifyAuthenticationResponse } = await library();
     const { challenge, expected } = await this.#expected(answer, sender, null);
-    const passkey = sender.passkeys.find(({ id }) => id === passkeyIn(answer));
+    const passkey = sender.passkeys.find(({ id }) => is.record(answer) && id === answer['id']);
     if (passkey?.site !== expected.expectedRPID) return refuse();
     // Synchronised passkeys do not count their uses, so the counter says nothing.
     const credential = {
@@ -140,30 +143,18 @@ export function personIn(answer: unknown): EntityId {
   return Number.isSafeInteger(id) && id > 0 ? (id as EntityId) : refuse();
 }
 
-/** The id of the passkey that a signed answer names. */
-function passkeyIn(answer: unknown): unknown {
-  return (answer as { readonly id?: unknown } | null)?.id;
-}
-
 function responseOf(answer: unknown): Readonly<Record<string, unknown>> {
-  const { response } = (answer ?? {}) as { readonly response?: unknown };
-  return typeof response === 'object' && response !== null ? (response as Readonly<Record<string, unknown>>) : refuse();
+  return is.record(answer) && is.record(answer['response']) ? answer['response'] : refuse();
 }
 
-function clientDataOf(answer: unknown): { readonly challenge: string; readonly origin: string } {
-  try {
-    const text = Buffer.from(String(responseOf(answer)['clientDataJSON']), 'base64url').toString();
-    const { challenge, origin } = JSON.parse(text) as Readonly<Record<string, unknown>>;
-    return { challenge: String(challenge), origin: String(origin) };
-  } catch (error) {
-    return refuse(error);
-  }
+function clientDataOf(answer: unknown): is.Checked<typeof isClientData> {
+  const { clientDataJSON } = responseOf(answer);
+  return is.parsed(isClientData, () => Buffer.from(String(clientDataJSON), 'base64url').toString()) ?? refuse();
 }
 
 /** Whether a page may use the passkeys of a site: it is of this host or one below it. */
 function isOfSite(origin: string, site: string): boolean {
-  if (!URL.canParse(origin)) return false;
-  const { hostname, protocol } = new URL(origin);
+  const { hostname = '', protocol } = URL.parse(origin) ?? {};
   // Browsers also take the names below localhost as secure (Secure Contexts, 3.1).
   const isSecure = protocol === 'https:' || (protocol === 'http:' && `.${hostname}`.endsWith('.localhost'));
   return isSecure && (hostname === site || hostname.endsWith(`.${site}`));

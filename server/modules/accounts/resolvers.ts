@@ -19,8 +19,7 @@ import { personNamed, personWithEmail } from './people.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Caller, Idempotency } from './account-writer.ts';
 import { listsAlong } from './lists-along.ts';
-import { Accounts, type AccountSettings, type Created, type OpenIdRequest, type Proof } from './accounts.ts';
-import type { OpenIdAnswer } from './open-id.ts';
+import { Accounts, type Created, type Given, type Proof } from './accounts.ts';
 import type { SignedIn } from './sessions.ts';
 import type { LinkRequest } from './sign-in-links.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
@@ -32,26 +31,7 @@ import type {
   ReadInput,
 } from '#server/gateway/resolvers/resolver.ts';
 
-interface Password {
-  readonly password: string;
-}
-
-interface Code {
-  readonly code: string;
-}
-
-interface PasskeySite {
-  readonly site: string;
-  readonly password?: string | null;
-}
-
-interface PeopleIds {
-  readonly people: readonly string[];
-}
-
-interface PasskeyAnswer {
-  readonly answer: unknown;
-}
+type PeopleIds = Given<'people', readonly string[]>;
 
 /** `mutations`: the resolvers of the other mutations. Empty if the schema has no accounts. */
 export function accountResolvers(known: KnownDefinitions, mutations: FieldResolvers): ResolverMap {
@@ -62,45 +42,15 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const resolvers = besideApp<Resolver>(known, {
     Query: { ...ownQueries, ...operatorQueries },
     Mutation: {
-      ...linkMutations,
-      ...openIdMutations,
+      ...accountMutations,
       deleteAccount,
+      signUp: forVisitors(signUpWith(create)),
       signUpWithOpenId: forVisitors(signUpWith(create)),
       signUpWithLink: forVisitors(signUpWith(create)),
       describeAccountLink: forVisitors(
-        accountMutation((accounts, _caller, { code }: Code) => accounts.describeLink(code, known, person.createInput)),
-      ),
-      signUp: forVisitors(signUpWith(create)),
-      signIn: forVisitors(
-        accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
-          accounts.signIn(caller, name, password),
+        accountMutation((accounts, _caller, { code }: Given<'code'>) =>
+          accounts.describeLink(code, known, person.createInput),
         ),
-      ),
-      renewSession: forVisitors(
-        accountMutation(({ sessions }, _caller, { renewal }: { readonly renewal: string }) => sessions.renew(renewal)),
-      ),
-      changePassword: accountMutation((accounts, caller, args: Password & { readonly next: string }) =>
-        accounts.changePassword(caller, args),
-      ),
-      signOut: forVisitors(
-        accountChange((accounts, caller, { renewal }: { readonly renewal: string }) =>
-          accounts.signOut(caller, renewal),
-        ),
-      ),
-      signOutEverywhere: accountChange((accounts, caller) => accounts.signOutEverywhere(caller)),
-      passkeyOptions: forVisitors(
-        accountMutation((accounts, caller, { password = null, site }: PasskeySite) =>
-          accounts.passkeyOptions(caller, site, password),
-        ),
-      ),
-      signInWithPasskey: forVisitors(
-        accountMutation((accounts, caller, { answer }: PasskeyAnswer) => accounts.signInWithPasskey(caller, answer)),
-      ),
-      addPasskey: accountChange((accounts, caller, { answer }: PasskeyAnswer) => accounts.addPasskey(caller, answer)),
-      removePasskeys: accountChange((accounts, caller) => accounts.removePasskeys(caller)),
-      setAccount: withTraits(
-        forOperators,
-        accountChange((accounts, caller, args: AccountSettings) => accounts.setAccount(caller, args)),
       ),
     },
     AccountSession: {
@@ -175,46 +125,49 @@ const deleteAccount: Resolver = (
     return true;
   });
 
-const linkMutations: FieldResolvers = {
-  requestEmailConfirmation: accountChange((accounts, caller, args: Proof & { readonly email: string }) =>
-    accounts.requestEmailConfirmation(caller, args),
+const accountMutations: FieldResolvers = {
+  signIn: forVisitors(accountMutation(method('signIn'))),
+  renewSession: forVisitors(
+    accountMutation(({ sessions }, _caller, { renewal }: Given<'renewal'>) => sessions.renew(renewal)),
   ),
-  confirmEmail: forVisitors(
-    accountChange((accounts, caller, { code, password = null }: Pick<Proof, 'password'> & Code) =>
-      accounts.confirmEmail(caller, code, password),
-    ),
-  ),
+  changePassword: accountMutation(method('changePassword')),
+  signOut: forVisitors(accountChange(method('signOut'))),
+  signOutEverywhere: accountChange(method('signOutEverywhere')),
+  setAccount: withTraits(forOperators, accountChange(method('setAccount'))),
+  passkeyOptions: forVisitors(accountMutation(method('passkeyOptions'))),
+  signInWithPasskey: forVisitors(accountMutation(method('signInWithPasskey'))),
+  addPasskey: accountChange(method('addPasskey')),
+  removePasskeys: accountChange(method('removePasskeys')),
+  openIdRequest: forVisitors(accountMutation(method('openIdRequest'))),
+  signInWithOpenId: forVisitors(accountMutation(method('signInWithOpenId'))),
+  addOpenId: accountChange(method('addOpenId')),
+  removeOpenId: accountChange(method('removeOpenId')),
+  requestEmailConfirmation: accountChange(method('requestEmailConfirmation')),
+  confirmEmail: forVisitors(accountChange(method('confirmEmail'))),
+  resetPassword: forVisitors(accountMutation(method('resetPassword'))),
   requestPasswordReset: forVisitors(
-    accountChange(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
+    accountChange(({ links }, caller, { name }: Given<'name'>) => links.requestReset(caller, name)),
   ),
   requestSignInLink: forVisitors(
     accountChange(({ signInLinks }, caller, args: LinkRequest) => signInLinks.request(caller, args)),
   ),
   signInWithLink: forVisitors(
-    accountMutation(async ({ sessions, signInLinks }, caller, { code }: Code) =>
+    accountMutation(async ({ sessions, signInLinks }, caller, { code }: Given<'code'>) =>
       sessions.begin(await signInLinks.use(caller, code)),
     ),
-  ),
-  resetPassword: forVisitors(
-    accountMutation((accounts, caller, args: Password & Code) => accounts.resetPassword(caller, args)),
-  ),
-};
-
-const openIdMutations: FieldResolvers = {
-  openIdRequest: forVisitors(
-    accountMutation((accounts, caller, args: OpenIdRequest) => accounts.openIdRequest(caller, args)),
-  ),
-  signInWithOpenId: forVisitors(
-    accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.signInWithOpenId(caller, args)),
-  ),
-  addOpenId: accountChange((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
-  removeOpenId: accountChange((accounts, caller, args: Parameters<Accounts['removeOpenId']>[1]) =>
-    accounts.removeOpenId(caller, args),
   ),
 };
 
 /** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */
 type Act<Result> = { act(accounts: Accounts, caller: Caller, args: unknown): Promise<Result> }['act'];
+
+type Method<Result> = { call(caller: Caller, args: unknown): Promise<Result> }['call'];
+
+/** Passes the caller and the arguments to this method of `Accounts`. */
+function method<Name extends keyof Accounts>(name: Name) {
+  return <Result>(accounts: Record<Name, Method<Result>>, caller: Caller, args: unknown) =>
+    accounts[name](caller, args);
+}
 
 function accountMutation(act: Act<object | true>): Resolver {
   return (_, args: PropertyChanges, context, info) =>
@@ -250,7 +203,7 @@ function idempotencyOf(
 function signUpWith(read: ReadInput): Resolver {
   return (
     _,
-    { input, ...proof }: (Password | Code | { readonly ticket: string }) & { readonly input: object },
+    { input, ...proof }: (Given<'password'> | Given<'code'> | Given<'ticket'>) & Given<'input', object>,
     context,
     info,
   ) =>
