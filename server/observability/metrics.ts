@@ -232,12 +232,8 @@ function counter<Label extends string>(registry: Registry, name: string, help: s
  * Exposes a counter for each value of its label before anything is counted. `rate` and `increase` of Prometheus see only changes: a counter
  * that appears with its first event would hide that event.
  */
-function beginAtZero<Label extends string>(
-  count: Counter<Label>,
-  label: NoInfer<Label>,
-  values: readonly string[],
-): void {
-  for (const value of values) count.inc({ [label]: value } as Record<Label, string>, 0);
+function beginAtZero(count: Counter, label: string, values: readonly string[]): void {
+  for (const value of values) count.inc({ [label]: value }, 0);
 }
 
 /** For each value of a part of the node: its metric, the help text, and its unit. Names that end in `_total` only grow. */

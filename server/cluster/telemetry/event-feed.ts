@@ -259,17 +259,6 @@ export class EventRing {
 }
 
 function bytesOf({ details }: ClusterEvent): number {
-  switch (details.kind) {
-    case 'ROLE':
-      return eventBytes + details.reason.length;
-    case 'MESSAGE':
-      return eventBytes + details.message.length;
-    case 'VOTE':
-    case 'COMMIT':
-    case 'CACHE':
-    case 'LINK':
-    case 'DATABASE':
-    case 'UNKNOWN':
-      return eventBytes;
-  }
+  if (details.kind === 'ROLE') return eventBytes + details.reason.length;
+  return details.kind === 'MESSAGE' ? eventBytes + details.message.length : eventBytes;
 }

@@ -11,19 +11,17 @@ import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
 import type { EntryBytes } from '../read-view/applier.ts';
 import type { FetchCost } from '../read-view/fills.ts';
-import type {
-  BackupNote,
-  CommitReport,
-  DatabaseReport,
-  IndexRange,
-  LogEntryReport,
-  NodeReport,
-  TakeoverReport,
-  UsageReport,
-} from '../node-service.ts';
+import type { CommitReport, DatabaseReport, LogEntryReport, NodeReport } from '../node-service.ts';
 import { nodeRoleOf } from '../raft-status.ts';
 
-interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | 'clock' | 'declarations'> {
+/** The fields of a report that other parts of the node know, each with the function that reads it. */
+type FieldReaders = {
+  readonly [
+    Name in 'usage' | 'takeover' | 'backup' | 'archived' | 'problems' | 'isWarm' | 'isDiskFull'
+  ]: () => NodeReport[Name];
+};
+
+interface OwnReportOptions extends FieldReaders, Pick<NodeCore, 'self' | 'links' | 'cache' | 'clock' | 'declarations'> {
   readonly publicUrl: string;
   readonly version: string;
   readonly hasFunctions: boolean;
@@ -32,13 +30,6 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly fetches: () => Readonly<FetchCost>;
   readonly database: () => DatabaseReport;
   readonly commits: () => CommitReport;
-  readonly usage: () => UsageReport | null;
-  readonly takeover: () => TakeoverReport | null;
-  readonly backup: () => BackupNote | null;
-  readonly archived: () => IndexRange | null;
-  readonly problems: () => readonly string[];
-  readonly isWarm: () => boolean;
-  readonly isDiskFull: () => boolean;
 }
 
 /** How many of the newest entries of its log a node reports. */

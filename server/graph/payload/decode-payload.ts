@@ -37,14 +37,25 @@ export function scanPayload(bytes: Uint8Array, index: LogIndex): ScannedPayload 
 function readWhole<Record>(
   bytes: Uint8Array,
   index: LogIndex,
-  readOne: Parameters<typeof readPayload<Record>>[2],
+  readOne: (reader: PackedReader, context: EntryContext) => Record,
 ): PayloadOf<Record> {
   assert(
     bytes[0] === payloadVersion,
     `entry ${index} has payload version ${bytes[0] ?? 'none'}, this node reads ${payloadVersion}`,
   );
+  const reader = new PackedReader(bytes, headAt);
   try {
-    return readPayload(new PackedReader(bytes, headAt), index, readOne);
+    const { fields, kind, types, time, leader } = readHead(reader);
+    let payload: PayloadOf<Record>;
+    if (kind === 'expiry')
+      payload = { kind, time, leader, before: reader.number(), ...readKeyTimes(reader, fields - 4) };
+    else if (kind === 'mutations') {
+      const context = { index, time, types };
+      const records = reader.each(() => readOne(reader, context));
+      payload = { kind, time, leader, records, ...readKeyTimes(reader, fields - 5) };
+    } else throw new Error(`unknown kind ${JSON.stringify(kind)}`);
+    if (reader.at !== bytes.length) throw new Error(`the payload ends at ${reader.at} of ${bytes.length} bytes`);
+    return payload;
   } catch (error) {
     assert(false, `entry ${index} is corrupt: ${error instanceof Error ? error.message : String(error)}`);
   }
@@ -94,11 +105,7 @@ export function decodeEffect(
 export function countRecords(bytes: Uint8Array): number | null {
   try {
     const reader = new PackedReader(bytes, headAt);
-    reader.list();
-    if (bytes[0] !== payloadVersion || reader.text() !== 'mutations') return null;
-    // The time, the leader and the types.
-    reader.skipMany(3);
-    return reader.list();
+    return bytes[0] === payloadVersion && readHead(reader).kind === 'mutations' ? reader.list() : null;
   } catch {
     return null;
   }
@@ -109,25 +116,6 @@ const headAt = 1;
 
 /** Values of an entry that all its records share. */
 type EntryContext = Pick<PayloadHead, 'time' | 'types'> & { readonly index: LogIndex };
-
-/** Reads a payload to the end of the bytes. Throws an Error with the reason if they are invalid. */
-function readPayload<Record>(
-  reader: PackedReader,
-  index: LogIndex,
-  readOne: (reader: PackedReader, context: EntryContext) => Record,
-): PayloadOf<Record> {
-  const { fields, kind, types, time, leader } = readHead(reader);
-  let payload: PayloadOf<Record>;
-  if (kind === 'expiry') payload = { kind, time, leader, before: reader.number(), ...readKeyTimes(reader, fields - 4) };
-  else if (kind === 'mutations') {
-    const context = { index, time, types };
-    const records = reader.each(() => readOne(reader, context));
-    payload = { kind, time, leader, records, ...readKeyTimes(reader, fields - 5) };
-  } else throw new Error(`unknown kind ${JSON.stringify(kind)}`);
-  if (reader.at !== reader.bytes.length)
-    throw new Error(`the payload ends at ${reader.at} of ${reader.bytes.length} bytes`);
-  return payload;
-}
 
 /** Reads the last `fields` of an entry: the key times, and what later versions may add. For stored data of 0.1.0: there may be none. */
 function readKeyTimes(reader: PackedReader, fields: number): { readonly keyTimes?: KeyTimes } {
