@@ -11,7 +11,6 @@ import type {
   FileFormat,
   FileImportOptions,
   ForeignGraphSummary,
-  ImportSummary,
 } from '#server/import-export/transfer/import-file.ts';
 
 interface ImportFlags
@@ -101,17 +100,15 @@ async function importCommand(file: string, { format: given, ...flags }: ImportFl
   const print = (summary: object, text: string): void =>
     void process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
   const onNotice = (text: string): void => void process.stderr.write(`${text}\n`);
-  await withBar(json, async (onProgress) => {
-    const source = { ...flags, ...(given && { format: given }), file, onProgress, onNotice };
-    if (dryRun) {
-      const found = await tryImport(source);
-      return () => print(found, describeDryRun(file, found));
-    }
-    const { format, summary } = await importFile(source);
-    const hasRefusedFiles = format === 'jsonl' && summary.filesLeftOut.some(({ refusal }) => refusal !== null);
-    if (hasRefusedFiles && flags.skipErrors !== true) process.exitCode = 1;
-    return () => print(summary, format === 'jsonl' ? describeGraphImport(summary) : describeImport(summary, flags));
-  });
+  const options = { ...flags, ...(given && { format: given }), file, onNotice };
+  if (dryRun) {
+    const found = await withBar(json, (onProgress) => tryImport({ ...options, onProgress }));
+    return print(found, describeDryRun(file, found));
+  }
+  const { format, summary } = await withBar(json, (onProgress) => importFile({ ...options, onProgress }));
+  const hasRefusedFiles = format === 'jsonl' && summary.filesLeftOut.some(({ refusal }) => refusal !== null);
+  if (hasRefusedFiles && flags.skipErrors !== true) process.exitCode = 1;
+  print(summary, format === 'jsonl' ? describeGraphImport(summary) : describeImport(summary, flags));
 }
 
 async function exportCommand(file: string, { urls, json, format, type, edge }: ExportFlags): Promise<void> {
@@ -124,14 +121,11 @@ async function exportCommand(file: string, { urls, json, format, type, edge }: E
   const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
   const { exportGraph } = await import('#server/import-export/transfer/export-graph.ts');
   const { exportTable } = await import('#server/import-export/transfer/export-table.ts');
-  await withBar(json, async (onProgress) => {
-    const summary = await (isTable ? exportTable : exportGraph)({ file, urls, onProgress, type, edge });
-    const held = isTable ? (type ?? edge ?? 'friend') : null;
-    return () => {
-      output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
-      reportMissingFiles(summary.missingPictures);
-    };
-  });
+  const write = isTable ? exportTable : exportGraph;
+  const summary = await withBar(json, (onProgress) => write({ file, urls, onProgress, type, edge }));
+  const held = isTable ? (type ?? edge ?? 'friend') : null;
+  output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
+  reportMissingFiles(summary.missingPictures);
 }
 
 function reportMissingFiles(pictures: readonly string[]): void {
@@ -144,11 +138,11 @@ function reportMissingFiles(pictures: readonly string[]): void {
   process.exitCode = 1;
 }
 
-/** Shows a progress bar while `act` runs, unless stderr is not a terminal or the summary is JSON. Then calls what `act` returns. */
-async function withBar(
+/** Shows a progress bar while `act` runs, unless stderr is not a terminal or the summary is JSON. */
+async function withBar<Result>(
   isJson: boolean,
-  act: (onProgress: ImportOptions['onProgress']) => Promise<() => void>,
-): Promise<void> {
+  act: (onProgress: ImportOptions['onProgress']) => Promise<Result>,
+): Promise<Result> {
   const { SingleBar } = await import('cli-progress');
   const bar = new SingleBar({
     format: '{bar} {percentage}% | {stage} {value}/{total} | {eta_formatted}',
@@ -159,9 +153,8 @@ async function withBar(
   process.once('exit', restoreTerminal);
   exitAtSignals();
   let shown = '';
-  let print: () => void;
   try {
-    print = await act(({ stage, done, total }) => {
+    return await act(({ stage, done, total }) => {
       if (isJson || !process.stderr.isTTY) return;
       if (stage !== shown) bar.start(total, done, { stage });
       shown = stage;
@@ -172,7 +165,6 @@ async function withBar(
     process.off('exit', restoreTerminal);
     bar.stop();
   }
-  print();
 }
 
 /**
@@ -240,7 +232,7 @@ function describeLines(of: Pick<ForeignGraphSummary, 'repeatedLines' | 'linesToO
   return `${repeated}${of.linesToOneself > 0 ? `, ${of.linesToOneself} lines from somebody to themselves left out` : ''}`;
 }
 
-function describeLeftOut({ linesLeftOut, leftOutFile }: ImportSummary['summary']): string {
+function describeLeftOut({ linesLeftOut, leftOutFile }: ExportedGraphSummary | ForeignGraphSummary): string {
   if (linesLeftOut === 0) return '';
   return `${linesLeftOut} ${linesLeftOut === 1 ? 'line was' : 'lines were'} left out, and written to ${leftOutFile} with the cause\n`;
 }

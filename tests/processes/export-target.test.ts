@@ -103,7 +103,7 @@ test('an older export stays unchanged if the new one runs out of space or is kil
   onTestFinished(() => void silent.close());
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
   const stuck = new CommandProcess(['export', join(folder, 'graph.jsonl'), '--url', url]);
-  await waitFor('the export to begin', () => existsSync(join(folder, 'graph.jsonl.new-associations')), 30_000);
+  await waitFor('the export to begin', () => existsSync(join(folder, 'graph.jsonl.new-ids')), 30_000);
   const second = await shell(folder, 'export_to graph.jsonl');
   expect(second).toMatchObject({
     code: 1,

@@ -21,6 +21,7 @@ export function isLineOfExport(line: string): boolean {
 
 /** Throws FormatError if the first line of a file shows JSON that has no object on each line. */
 export function refuseOtherJson(line: string): void {
+  if (!/^[[{]/.test(line)) return;
   const wanted = (command: string): string =>
     `one object a line is wanted, which \`${command}\` writes; a seed needs --format seed`;
   if (line.startsWith('[')) throw new FormatError(`a list of JSON: ${wanted('jq -c .[] FILE')}`);
@@ -42,6 +43,13 @@ function objectIn(text: string): JsonObject | null {
   }
 }
 
+/** The lines that are not empty, with their numbers. */
+export async function* filledLines(lines: AsyncIterable<readonly string[]>) {
+  let line = 0;
+  for await (const some of lines)
+    yield some.map((text) => ({ line: ++line, text })).filter(({ text }) => text.trim() !== '');
+}
+
 export async function* readJsonLines(
   lines: AsyncIterable<readonly string[]>,
   options: FormatOptions,
@@ -49,13 +57,8 @@ export async function* readJsonLines(
 ): AsyncGenerator<readonly PlainRecord[]> {
   const reader = new JsonLineReader(options, values);
   const numbers = new NodeNumbers();
-  let line = 0;
-  for await (const some of lines) {
-    const records: PlainRecord[] = [];
-    for (const text of some) {
-      line += 1;
-      if (text.trim() !== '') records.push(reader.record(text, line));
-    }
+  for await (const some of filledLines(lines)) {
+    const records = some.map(({ text, line }) => reader.record(text, line));
     for (const record of records) numbers.see(record);
     yield records;
   }

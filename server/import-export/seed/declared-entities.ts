@@ -1,10 +1,10 @@
 /** The entity types that the nodes declare, and what their fields take. */
-import type { Declared, DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
+import type { Declared, DeclaredAssociation, DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
 import type { Client } from '#server/client/client.ts';
 import type { ItemKind } from '#server/import-export/formats/column.ts';
 
 /** What a single value of the property is. Enums and all other scalars are written as text. */
-export function kindOfValue({ type, values }: DeclaredProperty): ItemKind {
+export function kindOfValue({ type, values }: Pick<DeclaredProperty, 'type' | 'values'>): ItemKind {
   if (values !== null) return 'text';
   if (type === 'JSON') return 'given';
   if (type === 'DateTime') return 'time';
@@ -34,4 +34,14 @@ export async function askForDeclared(client: Client): Promise<DeclaredSchema> {
 /** The name under which the entities of a type are stored, which may be a former one. */
 export function storedTypeOf({ type, renamed }: DeclaredType): string {
   return renamed.find(({ property }) => property === null)?.was ?? type;
+}
+
+/** The properties by which an entity is found, the key first. */
+export function uniqueNamesOf({ key, properties }: DeclaredType): readonly string[] {
+  const others = properties.filter(({ name, isUnique }) => isUnique && name !== key).map(({ name }) => name);
+  return key === null ? others : [key, ...others];
+}
+
+export function singlesOf({ associations }: DeclaredType): readonly DeclaredAssociation[] {
+  return associations.filter(({ isList }) => !isList);
 }

@@ -1,6 +1,8 @@
 /** A seed may state one thing in several places. If they differ, only one can be written, and the other is named. */
 import { isDeepStrictEqual } from 'node:util';
-import type { SeedAssociation, SeedEntity, SeedLink, Values } from './seed-types.ts';
+import type { DeclaredAssociation } from '#schema/generated/server.ts';
+import { uniqueNamesOf } from './declared-entities.ts';
+import type { SeedEntity, SeedLink, Values } from './seed-types.ts';
 
 /** An association as the file states it: in a field of `from`. */
 export interface StatedLink extends SeedLink {
@@ -20,12 +22,13 @@ interface Conflict extends Place {
 }
 
 export class SeedConflicts {
-  readonly #onLeftOut: (field: string) => void;
   /** One for each value that is left out, with its line. */
   readonly notes: string[] = [];
+  /** How often each member is left out: comments, the numbers of rows, what the cluster sets, and the second value of a field. */
+  readonly leftOut = new Map<string, number>();
 
-  constructor(onLeftOut: (field: string) => void) {
-    this.#onLeftOut = onLeftOut;
+  leaveOut(member: string): void {
+    this.leftOut.set(member, (this.leftOut.get(member) ?? 0) + 1);
   }
 
   /** The later values replace the known ones. */
@@ -36,7 +39,7 @@ export class SeedConflicts {
     }
   }
 
-  /** A field counts, and not the member of `properties` with its name. */
+  /** If a field and a member of `properties` have the same name, the field is kept. */
   preferFields(entity: SeedEntity): void {
     const { properties, further, line } = entity;
     for (const [field, lost] of further) {
@@ -51,7 +54,7 @@ export class SeedConflicts {
     if (!isDeepStrictEqual(kept, lost)) this.#note({ ...place, field, kept: shown(kept), lost: shown(lost) });
   }
 
-  /** The links without those that give a single association a second end. An entry of a list counts before a single field. */
+  /** Leaves out each link that would give a single association a second end. An entry of a list wins over a single field. */
   withOneEnd(links: readonly StatedLink[]): readonly StatedLink[] {
     const taken = new Map<SeedEntity, Map<string, SeedEntity>>();
     const endOf = ({ from, association }: StatedLink) => taken.get(from)?.get(association.type);
@@ -97,13 +100,13 @@ export class SeedConflicts {
 
   #note({ line, of, field, kept, lost }: Conflict): void {
     this.notes.push(`line ${line}: ${of} has two values for ${field}: ${lost} is left out for ${kept}`);
-    this.#onLeftOut(field);
+    this.leaveOut(field);
   }
 }
 
 /** The field of the other end that leads back, if it has one. */
-export function inverseOf({ association, to }: SeedLink): SeedAssociation | undefined {
-  return to.type.associations.values().find(({ type }) => type === association.inverse);
+export function inverseOf({ association, to }: SeedLink): DeclaredAssociation | undefined {
+  return to.type.associations.find(({ type }) => type === association.inverse);
 }
 
 function bothDirections(link: StatedLink): readonly StatedLink[] {
@@ -113,7 +116,7 @@ function bothDirections(link: StatedLink): readonly StatedLink[] {
 
 /** Names an entity in a message. */
 export function describe({ type, properties, existing, line }: SeedEntity): string {
-  const name = existing?.id ?? properties.get(type.unique[0] ?? '');
+  const name = existing?.id ?? properties.get(uniqueNamesOf(type)[0] ?? '');
   return typeof name === 'string' ? `the ${type.type} ${name}` : `the ${type.type} of line ${line}`;
 }
 

@@ -6,11 +6,6 @@ import type { JsonObject } from './located-json.ts';
 /** Beside the types: the files to which entities refer. */
 export const filesMember = '$files';
 
-/** A file that cannot be written as it is. The message names the file and the line. */
-export class SeedError extends Error {
-  override readonly name = 'SeedError';
-}
-
 /** An entity in a file. `name`: what an object of entities calls it. */
 export interface SeedItem {
   readonly name?: string;

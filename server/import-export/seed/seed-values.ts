@@ -4,35 +4,44 @@ import { Column, noHabits, writtenByPrograms } from '#server/import-export/forma
 import { FormatError } from '#server/import-export/formats/format-error.ts';
 import type { PropertyValue } from '#server/import-export/formats/cell-values.ts';
 import { plainValue, stringOrJson } from '#server/import-export/formats/json-values.ts';
-import type { SeedProperty } from './seed-types.ts';
+import type { DeclaredProperty } from '#schema/generated/server.ts';
+import { kindOfValue } from './declared-entities.ts';
+
+type Property = Pick<DeclaredProperty, 'name' | 'type' | 'values' | 'isList'>;
 
 /** People type numbers into texts as they would into a spreadsheet. */
 const writing = { ...writtenByPrograms, hasDecimalCommas: true, hasGroupingDots: true };
 
 /** All functions throw FormatError, with the line and the name of the property. */
 export class SeedValues {
-  readonly #columns = new Map<SeedProperty, Column>();
+  readonly #columns = new Map<string, Column>();
+  #areAllSeen = false;
 
-  /** Notes a value. The returned function reads it, after all values are noted and `check` has passed. Null: there is none. */
-  see(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
+  /**
+   * The value of a property of `owner`, or null if it has none. The first reading only shows most values to their
+   * columns, and gets null for them. It gets strings at once, since they may name an entity.
+   */
+  read(owner: string, property: Property, given: unknown, line: number): PropertyValue | null {
     const { name, isList } = property;
-    const kind = isList ? (`${property.kind}[]` as const) : property.kind;
-    if (given === null || kind === 'given') return () => given as PropertyValue | null;
+    const kind = isList ? (`${kindOfValue(property)}[]` as const) : kindOfValue(property);
+    if (given === null || kind === 'given') return given as PropertyValue | null;
     // Unlike an empty cell, an empty string in JSON is a value.
-    if (kind === 'text') return () => stringOrJson(plainValue(given));
+    if (kind === 'text') return stringOrJson(plainValue(given));
     // Unlike in a cell, semicolons do not separate strings.
     const isOneString = (kind === 'text[]' || kind === 'given[]') && typeof given === 'string' && !hasBrackets(given);
     const value = isOneString ? [given] : given;
-    const column = this.#columns.get(property) ?? new Column({ title: name, name, kind, isDeclared: true, writing });
-    this.#columns.set(property, column);
+    const form = { title: name, name, kind, isDeclared: true, writing };
+    const column = this.#columns.getOrInsertComputed(`${owner} ${name}`, () => new Column(form));
+    if (this.#areAllSeen) return inLine({ name, line }, () => column.valueOf(value, noHabits) ?? null);
     inLine({ name, line }, () => column.see(value, line));
-    return () => inLine({ name, line }, () => column.valueOf(value, noHabits) ?? null);
+    return null;
   }
 
   /** Refuses a value whose meaning the other values of its property leave open. */
-  check(): void {
-    for (const [{ name }, { refusal }] of this.#columns)
-      if (refusal !== null) throw new FormatError(`${name}: ${refusal.cause}`, refusal.line);
+  endFirstReading(): void {
+    for (const { form, refusal } of this.#columns.values())
+      if (refusal !== null) throw new FormatError(`${form.name}: ${refusal.cause}`, refusal.line);
+    this.#areAllSeen = true;
   }
 
   /** Values that were read in one of two possible ways. */

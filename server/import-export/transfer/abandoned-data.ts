@@ -8,33 +8,33 @@ import { storedTypeOf, type DeclaredSchema, type DeclaredType } from '#server/im
 import { DiskMap } from './disk-map.ts';
 import { askForAssociationNames } from './export-fit.ts';
 import type { GraphImport } from './import-batches.ts';
-import type { AssociationRecord, CheckedGraph, ExportContent, ImportRecord, SentRecord } from './import-records.ts';
+import type { ExportedGraph } from './graph-file.ts';
+import type { AssociationRecord, ImportRecord, SentRecord } from './import-records.ts';
 
 /** The export as a copy, in which abandoned data counts as lines that cannot be read. Null if the nodes have another schema. */
-export async function asCopy(graph: CheckedGraph, { source, target }: GraphImport): Promise<CheckedGraph | null> {
+export async function asCopy(graph: ExportedGraph, { source, target }: GraphImport): Promise<ExportedGraph | null> {
   const { abandoned, digest, entityTypes: types } = target.declared;
-  const { ofExport } = graph;
-  if (ofExport?.schema === undefined || ofExport.schema !== digest) return null;
+  const { origin, found } = graph;
+  if (origin?.schema === undefined || origin.schema !== digest) return null;
   const associationNames = await askForAssociationNames(target.clients[0], types);
-  const dropped = new Set(
-    ofExport.undeclared?.filter((type) => typeof type === 'string' && !associationNames.has(type)),
-  );
+  const dropped = new Set([origin.undeclared ?? []].flat().filter((type) => !associationNames.has(type)));
   const places = source.temporary.use(new Places({ abandoned, types, associationNames, dropped }));
-  const leftOut = { entities: 0, associations: 0 };
-  const records = async function* (): AsyncGenerator<readonly ImportRecord[]> {
-    for await (const some of graph.records()) yield some.map((record) => places.checked(record));
-  };
+  let { entities, associations } = found;
   for await (const some of graph.records()) places.note(some);
   for await (const some of graph.records())
-    for (const record of some)
-      if (places.checked(record) !== record) leftOut[record?.kind === 'node' ? 'entities' : 'associations'] += 1;
-  const { associations, entities } = graph.found;
+    for (const record of some) {
+      if (places.checked(record) === record) continue;
+      if (record?.kind === 'node') entities -= 1;
+      else associations -= 1;
+    }
   return {
     ...graph,
-    found: { ...graph.found, entities: entities - leftOut.entities, associations: associations - leftOut.associations },
-    ofExport: places.contentOf(ofExport),
-    progress: { ...graph.progress, total: graph.progress.total - leftOut.entities - leftOut.associations },
-    records,
+    found: { ...found, entities, associations },
+    entityTypes: new Set(graph.entityTypes.values().filter((type) => !places.isAbandoned(type))),
+    associationTypes: new Map(graph.associationTypes.entries().filter(([type]) => !dropped.has(type))),
+    async *records() {
+      for await (const some of graph.records()) yield some.map((record) => places.checked(record));
+    },
   };
 }
 
@@ -42,7 +42,7 @@ interface Schema extends Pick<DeclaredSchema, 'abandoned'> {
   readonly types: readonly DeclaredType[];
   readonly associationNames: ReadonlyMap<string, string>;
   /** The association types that the exporting cluster has not declared either. Any other unknown one is refused. */
-  readonly dropped: ReadonlySet<unknown>;
+  readonly dropped: ReadonlySet<string>;
 }
 
 /** The list of one end of an association, with its field, and the association's place in it. */
@@ -66,29 +66,17 @@ class Places {
 
   /** Call it for all records before `checked`. */
   note(records: readonly ImportRecord[]): void {
-    this.#newest.atomically(() => {
-      for (const edge of records.filter((record) => record?.kind === 'edge'))
-        for (const { isList, list, other } of this.#entriesOf(edge)) {
-          const position = isList ? null : positionOf(edge, other);
-          if (position !== null && !this.#hasNewer(list, position)) this.#newest.set(list, JSON.stringify(position));
-        }
-    });
+    for (const edge of records.filter((record) => record?.kind === 'edge'))
+      for (const { isList, list, other } of this.#entriesOf(edge)) {
+        const position = isList ? null : positionOf(edge, other);
+        if (position !== null && !this.#hasNewer(list, position)) this.#newest.set(list, JSON.stringify(position));
+      }
   }
 
   checked(record: ImportRecord): ImportRecord {
-    const cause = record === null || record.kind === 'unread' ? null : this.#whyLeftOut(record);
-    return record === null || cause === null
-      ? record
-      : { kind: 'unread', line: record.line, text: record.text ?? '', cause };
-  }
-
-  contentOf(content: ExportContent): ExportContent {
-    const { associationTypes, entityTypes } = content;
-    return {
-      ...content,
-      entityTypes: new Set(entityTypes.values().filter((type) => !this.#isAbandoned(type))),
-      associationTypes: new Map(associationTypes.entries().filter(([type]) => !this.#schema.dropped.has(type))),
-    };
+    if (record === null || record.kind === 'unread') return record;
+    const cause = this.#whyLeftOut(record);
+    return cause === null ? record : { kind: 'unread', line: record.line, text: record.text, cause };
   }
 
   [Symbol.dispose](): void {
@@ -96,10 +84,9 @@ class Places {
   }
 
   #whyLeftOut(record: SentRecord): string | null {
-    if (record.kind === 'node')
-      return this.#isAbandoned(record.type) ? `the schema has abandoned ${record.type}` : null;
+    if (record.kind === 'node') return this.isAbandoned(record.type) ? `the schema has abandoned ${record.type}` : null;
     if (this.#schema.dropped.has(record.type)) return `the schema no longer declares ${record.type}`;
-    const lost = [record.from, record.to].map(typeIn).find((type) => this.#isAbandoned(type));
+    const lost = [record.from, record.to].map(typeIn).find((type) => this.isAbandoned(type));
     if (lost !== undefined) return `the schema has abandoned ${lost}`;
     for (const { field, isList, list, other, to } of this.#entriesOf(record)) {
       const type = this.#types.get(typeIn(other))?.type;
@@ -112,7 +99,7 @@ class Places {
   }
 
   /** Without an `@abandon`, a type is more likely missing with its schema file. The import is then refused. */
-  #isAbandoned(type: string): boolean {
+  isAbandoned(type: string): boolean {
     const { abandoned, types } = this.#schema;
     if (this.#types.has(type) || types.some((each) => each.type === type)) return false;
     return abandoned.some((data) => data === type || data.startsWith(`${type}.`));

@@ -3,7 +3,7 @@ import { kindOfValue, type DeclaredSchema, type DeclaredType } from '#server/imp
 import type { ValueKind } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { checksOfAssociations, checksOfEntities, type ValueChecks } from './declared-values.ts';
+import { checksOf, type ValueChecks } from './declared-values.ts';
 
 /** A type of entities that an import finds by name, and creates. */
 export interface NamedKind {
@@ -119,21 +119,30 @@ function chosenKinds(types: readonly DeclaredType[], { type, edge }: WantedKinds
     if (owner !== undefined) return withEdges(entitiesOf(owner, types), owner, 'friend', types);
   }
   const name = type ?? (edge === undefined ? user.type : undefined);
-  const wanted = name === undefined ? null : types.find((each) => each.type === name);
-  if (wanted === undefined)
-    throw new UsageError(
-      `There is no entity type ${name}. The nodes declare ${types.map((each) => each.type).join(', ')}.`,
-    );
-  const owner = wanted ?? types.find(({ associations }) => associations.some((each) => each.type === edge));
+  const owner =
+    name === undefined
+      ? types.find(({ associations }) => associations.some((each) => each.type === edge))
+      : typeNamed(name, types);
   if (owner === undefined) throw noAssociation(edge, type, types);
   const own = entitiesOf(owner, types);
   const entities = { ...own, properties: new Map([...ofEveryEntity, ...own.properties]) };
   if (edge === undefined) return entities;
-  if (owner.associations.every((each) => each.type !== edge)) throw noAssociation(edge, type, [owner]);
   return withEdges(entities, owner, edge, types);
 }
 
-function noAssociation(edge: string | undefined, type: string | undefined, types: readonly DeclaredType[]): UsageError {
+/** Throws UsageError if the nodes declare no such type. */
+export function typeNamed(name: string, types: readonly DeclaredType[]): DeclaredType {
+  const found = types.find(({ type }) => type === name);
+  if (found !== undefined) return found;
+  const all = types.map(({ type }) => type).join(', ') || 'none';
+  throw new UsageError(`There is no entity type ${name}. The nodes declare ${all}.`);
+}
+
+export function noAssociation(
+  edge: string | undefined,
+  type: string | undefined,
+  types: readonly DeclaredType[],
+): UsageError {
   const all = types.flatMap(({ associations }) => associations.map((each) => each.type));
   return new UsageError(
     `There is no association type ${edge}${type === undefined ? '' : ` from ${type}`}. The nodes declare ${[...new Set(all)].join(', ') || 'none'}.`,
@@ -154,7 +163,7 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
     isSymmetric: false,
     properties: new Map([...kindsIn(owner.properties), ['createdAt', 'time']]),
     edgeProperties: new Map(),
-    checks: checksOfEntities(owner),
+    checks: checksOf(owner),
     edgeChecks: new Map(),
     associationFields: owner.associations,
     foreignKeys: new Map(foreignKeys),
@@ -167,7 +176,9 @@ function withEdges(
   edge: string,
   types: readonly DeclaredType[],
 ): ImportKinds {
-  const { inverse = null, to = [], properties = [] } = owner.associations.find(({ type }) => type === edge) ?? {};
+  const association = owner.associations.find(({ type }) => type === edge);
+  if (association === undefined) throw noAssociation(edge, owner.type, [owner]);
+  const { inverse, to, properties } = association;
   const targets = types.filter(({ type }) => to.includes(type));
   // Of several types, the first one that has a field for the inverse.
   const target =
@@ -180,7 +191,7 @@ function withEdges(
     association: edge,
     isSymmetric: inverse === edge,
     edgeProperties: kindsIn(properties),
-    edgeChecks: checksOfAssociations(properties),
+    edgeChecks: checksOf(association),
   };
 }
 

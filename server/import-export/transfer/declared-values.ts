@@ -1,37 +1,18 @@
 /** Finds the values that an enum or a `@constraint` refuses, before anything is sent. It runs the check of the nodes on what they declare. */
-import type { PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { DeclaredAssociation } from '#schema/generated/server.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { checkDeclaredValue } from '#server/graph/evaluation/validate-properties.ts';
 import type { PropertyValue } from '#server/import-export/formats/cell-values.ts';
 import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 
-type Declared = DeclaredType['properties'][number];
+/** By the names of the properties. Each throws GraphError. A property that takes any value of its kind has none. */
+export type ValueChecks = ReadonlyMap<string, (value: PropertyValue) => void>;
 
-interface Check {
-  readonly declaration: PropertyDeclaration;
-  /** The former names of an enum's values, which the nodes take too. */
-  readonly formerValues: readonly unknown[];
-}
-
-/** By the names of the properties. Those that take any value of their kind are not among them. */
-export type ValueChecks = ReadonlyMap<string, Check>;
-
-export function checksOfEntities({ properties, renamed }: DeclaredType): ValueChecks {
-  return checksOf(properties, (name) =>
-    renamed.filter(({ property, value }) => property === name && value !== null).map(({ was }) => was),
-  );
-}
-
-/** The nodes do not tell the former values of an association's enums. So only they can check these. */
-export function checksOfAssociations(properties: readonly Declared[]): ValueChecks {
-  return checksOf(
-    properties.filter(({ values }) => values === null),
-    () => [],
-  );
-}
-
-function checksOf(properties: readonly Declared[], formerValuesOf: (name: string) => readonly string[]): ValueChecks {
-  const checks = new Map<string, Check>();
+export function checksOf(owner: DeclaredType | DeclaredAssociation): ValueChecks {
+  const checks = new Map<string, (value: PropertyValue) => void>();
+  // The nodes do not tell the former values of an association's enums. So only they can check these.
+  const properties = owner.properties.filter(({ values }) => values === null || 'renamed' in owner);
+  const renamed = 'renamed' in owner ? owner.renamed : [];
   for (const { name, type, values, isList, min, max, minLength, maxLength, maxItems } of properties) {
     const bounds = Object.entries({ min, max, minLength, maxLength, maxItems }).flatMap(([bound, value]) =>
       value === null ? [] : [[bound, value] as const],
@@ -47,7 +28,11 @@ function checksOf(properties: readonly Declared[], formerValuesOf: (name: string
       constraint: Object.fromEntries(bounds),
       ...(values !== null && { values }),
     };
-    checks.set(name, { declaration, formerValues: formerValuesOf(name) });
+    // The nodes also take the former names of an enum's values.
+    const former = renamed.filter(({ property, value }) => property === name && value !== null);
+    checks.set(name, (value) => {
+      if (!former.some(({ was }) => [value].flat().includes(was))) checkDeclaredValue(declaration, value, name);
+    });
   }
   return checks;
 }
@@ -58,12 +43,8 @@ export function refusedValue(
   values: Iterable<readonly [string, PropertyValue | null]>,
 ): { readonly property: string; readonly cause: string } | null {
   for (const [property, value] of values) {
-    const check = checks.get(property);
-    if (check === undefined || value === null) continue;
-    if (check.formerValues.some((former) => (Array.isArray(value) ? value.includes(former) : value === former)))
-      continue;
     try {
-      checkDeclaredValue(check.declaration, value, property);
+      if (value !== null) checks.get(property)?.(value);
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
       return { property, cause: error.message };

@@ -23,7 +23,8 @@ export class DiskMap {
       this.#database.exec('pragma locking_mode = exclusive');
       this.#database.exec('begin exclusive');
       this.#database.exec('create table if not exists map (key text primary key, value text not null) without rowid');
-      this.#database.exec('commit');
+      // A temporary file need not survive a crash, and is faster without commits.
+      if (file !== '') this.#database.exec('commit');
     } catch (error) {
       this.#database.close();
       // SQLITE_BUSY (https://sqlite.org/rescode.html#busy)
@@ -32,7 +33,7 @@ export class DiskMap {
     }
     this.#get = this.#database.prepare('select value from map where key = ?');
     this.#set = this.#database.prepare(
-      'insert into map (key, value) values (?, ?) on conflict do update set value = ?',
+      'insert into map values (?, ?) on conflict do update set value = excluded.value',
     );
   }
 
@@ -42,19 +43,19 @@ export class DiskMap {
   }
 
   set(key: string, value: string): void {
-    this.#set.run(key, value, value);
+    this.#set.run(key, value);
   }
 
   clear(): void {
     this.#database.exec('delete from map');
   }
 
-  atomically<Result>(act: () => Result): Result {
+  /** Only for a file with a name. */
+  atomically(act: () => void): void {
     this.#database.exec('begin');
     try {
-      const result = act();
+      act();
       this.#database.exec('commit');
-      return result;
     } catch (error) {
       this.#database.exec('rollback');
       throw error;

@@ -1,18 +1,73 @@
 import { hash, randomUUID } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
+import { CommitSize } from '#schema/commit-size.ts';
 import type { Client } from '#server/client/client.ts';
-import type { ImportKinds } from './declared-types.ts';
-import { sendLines, type BatchAnswer, type LineBatch, type Sending } from './send-lines.ts';
-import { eachInFlight, EntityWriter, keyOfContent, type ImportTarget } from './import-batches.ts';
-import type { DiskMap } from './disk-map.ts';
-import { keyWithoutSpaces, newKeyOf, type EntityNames, type Name } from './find/entity-names.ts';
+import type { FileValues } from '#server/import-export/formats/file-values.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
-import { adviceOnConflict } from './export-fit.ts';
+import { RescuedFiles, type LeftOutFile } from '#server/modules/files/rescued-files.ts';
 import { withNewIds } from '#server/modules/import-marks/new-ids.ts';
-import { chunks, lookUpsPerRequest } from './find/look-up.ts';
-import type { AssociationRecord, SentGraph, EntityRecord, SentRecord } from './import-records.ts';
-import type { RescuedFiles } from '#server/modules/files/rescued-files.ts';
+import type { ImportKinds } from './declared-types.ts';
+import { adviceOnConflict, checkExportFits } from './export-fit.ts';
+import { keyWithoutSpaces, newKeyOf, type EntityNames, type Name } from './find/entity-names.ts';
+import { chunks, lookUpsPerRequest, readEntities } from './find/look-up.ts';
+import type { ExportedGraph } from './graph-file.ts';
+import { eachInFlight, operationsPerBatchMax, type Sending } from './import-batches.ts';
+import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { sendInlineFiles } from './send-files.ts';
+import { sendLines, type LineOperation } from './send-lines.ts';
+
+/** What the sender must know of a format: which entities its names stand for, and how it writes them. */
+export abstract class EntityWriter {
+  readonly of: Sending;
+  readonly #size = new CommitSize();
+  /** Whether entities are sent one batch at a time. They get their ids, and so their order, in the order of the commits. */
+  readonly keepsOrder: boolean = true;
+
+  constructor(of: Sending) {
+    this.of = of;
+  }
+
+  /** The functions of an app have 100 ms for all entities of a commit, so they get smaller batches. */
+  get operationsPerBatch(): number {
+    return this.of.target.hasFunctions ? 100 : operationsPerBatchMax;
+  }
+
+  /** What the batches have learnt of the size of commits. */
+  get size(): CommitSize {
+    return this.#size;
+  }
+
+  /** A string that only this entity of the file has. */
+  keyOf({ name }: EntityRecord): string {
+    return name;
+  }
+
+  keysOfEnds({ from, to }: AssociationRecord): Readonly<Record<'from' | 'to', string>> {
+    return { from, to };
+  }
+
+  /** The entities to write before the associations among these records. */
+  entitiesIn(records: readonly SentRecord[]): readonly EntityRecord[] {
+    return records.filter((record) => record.kind === 'node');
+  }
+
+  /** Whether this import wrote it before an interruption, and must not write it again. */
+  isWritten(_entity: EntityRecord): boolean {
+    return false;
+  }
+
+  /** The ids of the existing entities that these records hold or name, by their keys. `latest`: a client that reads what others have just created. */
+  abstract find(records: readonly SentRecord[], latest?: Client): Promise<ReadonlyMap<string, string>>;
+  /** Creates the entity, or changes the one with this id. Null: there is nothing to change. */
+  abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
+  /** Sends a batch, and notes the ids of its new entities. Throws BatchRefused. */
+  abstract commit(lines: readonly LineOperation[], client: Client): Promise<void>;
+}
+
+/** The same operations have the same key: sent again, they take no effect. */
+function keyOfContent(lines: readonly LineOperation[]): string {
+  return `import:${hash('sha256', JSON.stringify(lines.map(({ operation }) => operation)), 'base64url')}`;
+}
 
 /** How many names are remembered with their ids. Each takes some 100 bytes. */
 const namesMax = 500_000;
@@ -20,16 +75,20 @@ const namesMax = 500_000;
 /** Finds the entities that a file names, and creates missing ones. Only the latest names are in memory; the cluster has the others. */
 export class NamedEntities extends EntityWriter {
   readonly #kinds: ImportKinds;
-  readonly #sending: Sending<ImportTarget>;
+  readonly #values: FileValues;
   readonly #names: EntityNames;
   /** With `max` instead of a size, even a small import would allocate all entries. */
   readonly #ids = new LRUCache<string, string>({ maxSize: namesMax, sizeCalculation: () => 1 });
+  override readonly keepsOrder = false;
+  created = 0;
+  /** How many entities were there already, and have got other values. */
+  changed = 0;
 
-  constructor(kinds: ImportKinds, sending: Sending<ImportTarget>, names: EntityNames) {
-    super();
-    this.#names = names;
+  constructor(of: Sending, kinds: ImportKinds, values: FileValues, names: EntityNames) {
+    super(of);
     this.#kinds = kinds;
-    this.#sending = sending;
+    this.#values = values;
+    this.#names = names;
   }
 
   override keyOf(entity: EntityRecord): string {
@@ -53,14 +112,8 @@ export class NamedEntities extends EntityWriter {
         for (const { kind, name } of this.#endsOf(record)) {
           const key = this.#keyOf({ kind, name });
           if (kind.isKeyless || kind.required.length > 0 || this.#ids.has(key) || entities.has(key)) continue;
-          entities.set(key, {
-            kind: 'node',
-            line: record.line,
-            text: record.text,
-            type: kind.type,
-            name,
-            properties: null,
-          });
+          const { line, text } = record;
+          entities.set(key, { kind: 'node', line, text, type: kind.type, name, properties: null });
         }
     }
     return [...entities.values()];
@@ -76,7 +129,7 @@ export class NamedEntities extends EntityWriter {
         if (id === undefined) unknown.set(key, name);
         else ids.set(key, id);
       }
-    const clients = latest === undefined ? this.#sending.target.clients : [latest];
+    const clients = latest === undefined ? this.of.target.clients : [latest];
     await eachInFlight(clients, chunks([...unknown.values()], lookUpsPerRequest), async (names, client) => {
       const found = await this.#names.lookUp(client, names, { isLatest: latest !== undefined });
       for (const [nth, name] of names.entries()) {
@@ -95,20 +148,28 @@ export class NamedEntities extends EntityWriter {
     return hasValues(entity) && !this.#names.isUnchanged(entity) ? updateOf(entity, id) : null;
   }
 
-  async commit(batch: LineBatch, client: Client): Promise<BatchAnswer> {
+  async commit(lines: readonly LineOperation[], client: Client): Promise<void> {
+    const { clients, startIndex } = this.of.target;
     // Rows replace what others may have changed since an earlier import, so only mere edges have the same key in each import.
-    const hasRows = batch.lines.some(({ record }) => record.kind === 'node' || record.foreignKey !== undefined);
-    const idempotencyKey = hasRows ? `import:${randomUUID()}` : keyOfContent(batch.lines);
-    const answer = await sendLines(client, { ...batch, idempotencyKey }, this.#sending);
-    for (const [nth, { record }] of batch.lines.entries()) {
-      const id = answer.ids[nth];
+    const hasRows = lines.some(({ record }) => record.kind === 'node' || record.foreignKey !== undefined);
+    const input = { idempotencyKey: hasRows ? `import:${randomUUID()}` : keyOfContent(lines), allowIncomplete: true };
+    const columnTitle = (property: string) => this.#values.otherTitle(property);
+    const { ids, index } = await sendLines(client, { lines, input, columnTitle }, this.of);
+    for (const [nth, { record }] of lines.entries()) {
+      const id = ids[nth];
       if (record.kind === 'edge' || !id) continue;
+      this.created += 1;
       this.#remember(this.#nameOf(record), id);
       this.#names.note(this.#nameOf(record), id);
     }
     // Later look-ups must find the new entities, also those that are no longer in memory.
-    if (hasRows) for (const { connection } of this.#sending.target.clients) connection.see(answer.index);
-    return answer;
+    if (hasRows) for (const { connection } of clients) connection.see(index);
+    // An entity that gets the values that it has keeps its version.
+    const updated = await readEntities(
+      client,
+      lines.flatMap(({ updated: id }) => id ?? []),
+    );
+    this.changed += updated.filter((entity) => entity === null || Number(entity.version) > startIndex).length;
   }
 
   #nameOf({ type, name }: EntityRecord): Name {
@@ -161,41 +222,47 @@ function storedName(row: Row): Readonly<Record<string, string>> {
   return row.name === nameOfLine(row.line) ? {} : { [row.kind.key]: newKeyOf(row) };
 }
 
-interface Copying {
-  readonly notes: DiskMap;
-  /** What the notes of this import say at its beginning. */
-  readonly begun: Readonly<Record<'digest', string>>;
-  readonly files: RescuedFiles;
-  /** Throws if the file does not fit into the graph. */
-  readonly checkFit: () => Promise<void>;
-  readonly skipsErrors: boolean;
-  readonly jobType: string | null;
-}
-
 /**
  * Creates the entities of an export. The notes of the import hold their new ids. A batch that was sent but not noted there is sent again.
  * That has no effect, because its idempotency key follows from file and lines.
  */
 export class CopiedEntities extends EntityWriter {
-  readonly #sending: Sending<ImportTarget>;
-  readonly #of: Copying;
-  /** Whether `checkFit` has been considered, or an interrupted import goes on. */
+  readonly #graph: ExportedGraph;
+  /** `isCopy`: the nodes have the schema of the export, and take its values as they are. */
+  readonly #nodes: { readonly isCopy: boolean; readonly jobType: string | null };
+  /** Whether the file was compared with the graph, or an interrupted import goes on. */
   #isBegun: boolean;
   #areJobsDue = false;
+  readonly files: RescuedFiles;
+  readonly filesLeftOut: LeftOutFile[] = [];
 
-  constructor(sending: Sending<ImportTarget>, of: Copying) {
-    super();
-    this.#sending = sending;
-    this.#of = of;
+  constructor(of: Sending, graph: ExportedGraph, nodes: { readonly isCopy: boolean; readonly jobType: string | null }) {
+    super(of);
+    this.#graph = graph;
+    this.#nodes = nodes;
     this.#isBegun = of.notes.get('progress') !== null;
+    this.files = new RescuedFiles(of.target.clients[0], (file) => {
+      this.filesLeftOut.push(file);
+      of.options.onNotice?.(`Left out: the file of ${file.address}: ${file.refusal ?? 'the export does not have it'}`);
+    });
+  }
+
+  /** No functions run. */
+  override get operationsPerBatch(): number {
+    return operationsPerBatchMax;
+  }
+
+  /** Only its idempotency keys keep an export from being imported twice. So each run must split it in the same way, and learns nothing. */
+  override get size(): CommitSize {
+    return new CommitSize();
   }
 
   /** Jobs come last. Only then are all new ids known, and a job that is due finds the whole graph. */
-  override async *lastEntities({ records }: SentGraph): AsyncGenerator<readonly EntityRecord[]> {
-    const { jobType } = this.#of;
+  async *jobs(): AsyncGenerator<readonly EntityRecord[]> {
+    const { jobType } = this.#nodes;
     if (jobType === null) return;
     this.#areJobsDue = true;
-    for await (const some of records()) {
+    for await (const some of this.#graph.records()) {
       const jobs = some.flatMap((record) => (record?.kind === 'node' && record.type === jobType ? record : []));
       yield jobs.map((job) => ({ ...job, properties: withNewIds(job.properties, (id) => this.#idOf(id)) }));
     }
@@ -203,7 +270,7 @@ export class CopiedEntities extends EntityWriter {
 
   /** Jobs count as written until they are due. */
   override isWritten({ name, type }: EntityRecord): boolean {
-    return (type === this.#of.jobType && !this.#areJobsDue) || this.#idOf(name) !== undefined;
+    return (type === this.#nodes.jobType && !this.#areJobsDue) || this.#idOf(name) !== undefined;
   }
 
   async find(records: readonly SentRecord[]): Promise<ReadonlyMap<string, string>> {
@@ -211,28 +278,37 @@ export class CopiedEntities extends EntityWriter {
   }
 
   operationOf({ type, properties, createdAt }: EntityRecord): object {
-    return { createEntity: { type, properties, ...(this.#sending.target.declared.maySetCreatedAt && { createdAt }) } };
+    return { createEntity: { type, properties, ...(this.of.target.declared.maySetCreatedAt && { createdAt }) } };
   }
 
-  async commit(batch: LineBatch, client: Client): Promise<BatchAnswer> {
-    const { lines } = batch;
-    const { notes, begun, files } = this.#of;
+  async commit(lines: readonly LineOperation[], client: Client): Promise<void> {
+    const { notes, progress, target } = this.of;
+    const send = (idempotencyKey: string, advice?: { readonly adviceOnConflict: string }) => {
+      const input = {
+        idempotencyKey,
+        allowIncomplete: true,
+        // Triggers would see half of a graph, such as a review whose loan comes later in the file.
+        ...(target.hasFunctions && { skipFunctions: true }),
+        ...(this.#nodes.isCopy && { asStored: true }),
+        // Only operators get the digest, and only they may import people who share an email address.
+        ...(target.declared.digest !== null && { allowSharedEmails: true }),
+      };
+      return sendLines(client, { lines, input, ...advice }, this.of);
+    };
     const entities = lines.flatMap(({ record }, nth) => (record.kind === 'node' ? [{ ...record, nth }] : []));
-    if (entities.length === 0)
-      return sendLines(client, { ...batch, idempotencyKey: keyOfContent(lines) }, this.#sending);
-    const idempotencyKey = `import:${begun.digest}:${hash('sha256', lines.map(({ record }) => record.line).join(), 'base64url')}`;
-    await this.#checkBeforeFirst(client, idempotencyKey);
-    await sendInlineFiles(client, files, entities);
-    const answer = await sendLines(client, { ...batch, idempotencyKey, adviceOnConflict }, this.#sending);
+    if (entities.length === 0) return void (await send(keyOfContent(lines)));
+    const key = `import:${progress.begun.digest}:${hash('sha256', lines.map(({ record }) => record.line).join(), 'base64url')}`;
+    await this.#checkBeforeFirst(client, key);
+    await sendInlineFiles(client, this.files, entities);
+    const answer = await send(key, { adviceOnConflict });
     notes.atomically(() => {
       // Without any progress, the next import would not use these ids.
-      if (notes.get('progress') === null) notes.set('progress', JSON.stringify(begun));
+      if (notes.get('progress') === null) progress.note(0);
       for (const { name, nth } of entities) {
         const id = answer.ids[nth];
         if (id) notes.set(`id:${name}`, id);
       }
     });
-    return answer;
   }
 
   /** If the cluster knows the key of the first batch, the entities that it has are those of an earlier import of this file, which is repeated. */
@@ -244,35 +320,27 @@ export class CopiedEntities extends EntityWriter {
       { key },
     );
     const isRepeated =
-      mutationStatus.status === 'COMMITTED' || (mutationStatus.status === 'REFUSED' && this.#of.skipsErrors);
-    if (!isRepeated) await this.#of.checkFit();
+      mutationStatus.status === 'COMMITTED' || (mutationStatus.status === 'REFUSED' && this.of.options.skipErrors);
+    if (!isRepeated) await checkExportFits(this.#graph, this.of);
   }
 
   #idOf(name: string): string | undefined {
-    return this.#of.notes.get(`id:${name}`) ?? undefined;
+    return this.of.notes.get(`id:${name}`) ?? undefined;
   }
 }
 
 /** Writes the entities of a seed. Those that the graph has were found before. */
 export class SeededEntities extends EntityWriter {
-  readonly #sending: Sending;
-  readonly #ids: Map<string, string>;
-  /** The records that are committed, as `keyOfRecord` names them. */
-  readonly #written: Set<string>;
+  /** By the names of the records. */
+  readonly ids = new Map<string, string>();
+  readonly #written = new Set<string>();
 
-  /** `ids`: by the names of the records. */
-  constructor(
-    sending: Sending,
-    { ids, written }: { readonly ids: Map<string, string>; readonly written: Set<string> },
-  ) {
-    super();
-    this.#written = written;
-    this.#sending = sending;
-    this.#ids = ids;
+  isCommitted(record: SentRecord): boolean {
+    return this.#written.has(keyOfRecord(record));
   }
 
   async find(records: readonly SentRecord[]): Promise<ReadonlyMap<string, string>> {
-    return idsIn(records, (name) => this.#ids.get(name));
+    return idsIn(records, (name) => this.ids.get(name));
   }
 
   operationOf({ type, properties, createdAt }: EntityRecord, id: string | undefined): object | null {
@@ -280,21 +348,19 @@ export class SeededEntities extends EntityWriter {
     return properties && { updateEntity: { id, properties, createdAt } };
   }
 
-  async commit(batch: LineBatch, client: Client): Promise<BatchAnswer> {
+  async commit(lines: readonly LineOperation[], client: Client): Promise<void> {
     // The entities may have been changed or deleted since an earlier run, so each batch has a new key.
-    const idempotencyKey = `import:${randomUUID()}`;
-    const advice = 'correct it, and start again';
-    const answer = await sendLines(client, { ...batch, idempotencyKey, advice }, this.#sending);
-    for (const [nth, { record }] of batch.lines.entries()) {
-      const id = answer.ids[nth];
-      if (record.kind === 'node' && id) this.#ids.set(record.name, id);
+    const input = { idempotencyKey: `import:${randomUUID()}`, allowIncomplete: false };
+    const { ids } = await sendLines(client, { lines, input, advice: 'correct it, and start again' }, this.of);
+    for (const [nth, { record }] of lines.entries()) {
+      const id = ids[nth];
+      if (record.kind === 'node' && id) this.ids.set(record.name, id);
       this.#written.add(keyOfRecord(record));
     }
-    return answer;
   }
 }
 
-export function keyOfRecord(record: SentRecord): string {
+function keyOfRecord(record: SentRecord): string {
   return record.kind === 'node'
     ? record.name
     : JSON.stringify([record.from, record.type, record.to, record.properties]);

@@ -2,12 +2,15 @@
  * Whether the file of an export fits into a graph. Its entities get new ids, and its associations come after all of them. So an import that stopped
  * halfway would leave entities without their associations, and doubles of those that have no key. This finds the causes before anything is sent.
  */
+import type { DeclaredAssociation } from '#schema/generated/server.ts';
+import { globalIdOrNull } from '#server/graph/opaque-text.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
 import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
 import type { GraphImport } from './import-batches.ts';
-import type { AssociationRecord, CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
-import { inRequests, lookUp, type UniqueValue } from './find/look-up.ts';
+import type { ExportedGraph } from './graph-file.ts';
+import type { EntityRecord, ImportRecord } from './import-records.ts';
+import { inRequests, lookUp, readEntities, type UniqueValue } from './find/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
 export const adviceOnConflict = 'import the file into an empty cluster, such as one that `up --no-demo` starts';
@@ -21,11 +24,7 @@ interface Misfit extends Pick<EntityRecord, 'line' | 'name'> {
 }
 
 /** Throws GraphError with the line. With `--skip-errors`, lines that the cluster refuses may be left out, unless other entities need them. */
-export async function checkExportFits(
-  graph: CheckedGraph,
-  content: ExportContent,
-  { options, target }: GraphImport,
-): Promise<void> {
+export async function checkExportFits(graph: ExportedGraph, { options, target }: GraphImport): Promise<void> {
   const { file, skipErrors: skipsErrors = false } = options;
   const [client] = target.clients;
   const declared = target.declared.entityTypes;
@@ -37,29 +36,32 @@ export async function checkExportFits(
       { message: `${file}, line ${line}: ${cause}. Nothing was imported; ${advice}`, extensions: { code } },
     ]);
   };
-  const areTypesKnown = [...content.entityTypes].every((name) => types.has(name));
+  const areTypesKnown = [...graph.entityTypes].every((name) => types.has(name));
   // A missing entity type says more than its missing associations.
-  for (const [type, line] of content.associationTypes)
+  for (const [type, line] of graph.associationTypes)
     if (areTypesKnown && !skipsErrors && !associationNames.has(type))
       refuse({ line, code: 'BAD_INPUT', cause: `there is no association type ${type}` });
-  const second = skipsErrors ? null : await secondOfSingle(graph, content, { declared, associationNames });
+  const entries = (isWanted: (field: DeclaredAssociation) => boolean) =>
+    entriesOf(graph, declared.flatMap(({ associations }) => associations).filter(isWanted), associationNames);
+  const second = skipsErrors ? null : await secondOfSingle(entries(({ isList }) => !isList));
   if (second !== null)
     refuse(second, 'declare the field as a list for the import, and make it single again afterwards');
-  const used = await typesInUse(client, [
-    ...new Set([...content.entityTypes].flatMap((name) => types.get(name) ?? [])),
-  ]);
+  const used = await typesInUse(client, new Set([...graph.entityTypes].flatMap((name) => types.get(name) ?? [])));
   if (used.size === 0 && areTypesKnown) return;
 
   using misfits = new DiskMap('');
-  const isOwn = content.cluster === target.cluster;
-  for await (const entities of inRequests(entitiesOf(graph))) {
-    const found = await misfitsAmong(entities, { client, types, used, isOwn });
-    for (const misfit of found) if (!skipsErrors || misfit.isDouble === true) refuse(misfit);
-    misfits.atomically(() => {
-      for (const misfit of found) misfits.set(misfit.name, JSON.stringify(misfit));
-    });
-  }
-  const needed = skipsErrors ? await neededMisfit(graph, { declared, associationNames, misfits }) : null;
+  const isOwn = graph.origin?.cluster === target.cluster;
+  for await (const entities of inRequests(graph.records(), entityIn))
+    for (const misfit of await misfitsAmong(entities, { client, types, used, isOwn })) {
+      if (!skipsErrors || misfit.isDouble === true) refuse(misfit);
+      misfits.set(misfit.name, JSON.stringify(misfit));
+    }
+  const needed = skipsErrors
+    ? await neededMisfit(
+        entries(({ isRequired }) => isRequired),
+        misfits,
+      )
+    : null;
   if (needed !== null) refuse(needed);
 }
 
@@ -88,7 +90,7 @@ export async function askForAssociationNames(
   ]);
 }
 
-async function typesInUse(client: Client, types: readonly DeclaredType[]): Promise<ReadonlySet<DeclaredType>> {
+async function typesInUse(client: Client, types: Iterable<DeclaredType>): Promise<ReadonlySet<DeclaredType>> {
   const used = new Set<DeclaredType>();
   for (const each of types) {
     const { entities } = await client.query<{ readonly entities: { readonly nodes: readonly unknown[] } }>(
@@ -103,15 +105,10 @@ async function typesInUse(client: Client, types: readonly DeclaredType[]): Promi
 /** Without texts and pictures, which may be large. */
 type Entity = Pick<EntityRecord, 'line' | 'name' | 'type' | 'properties'>;
 
-async function* entitiesOf(graph: CheckedGraph): AsyncGenerator<readonly Entity[]> {
-  for await (const records of graph.records()) {
-    yield records.flatMap((record) => {
-      if (record?.kind !== 'node') return [];
-      const { line, name, type, properties } = record;
-      return [{ line, name, type, properties }];
-    });
-    if (records.some((record) => record?.kind === 'edge')) return;
-  }
+function entityIn(record: ImportRecord): readonly Entity[] {
+  if (record?.kind !== 'node') return [];
+  const { line, name, type, properties } = record;
+  return [{ line, name, type, properties }];
 }
 
 /** `isOwn`: this cluster has written the file, so its ids tell which entities without a key are still there. */
@@ -136,7 +133,7 @@ async function misfitsAmong(
     if (type === undefined || !used.has(type)) continue;
     const values = uniqueValuesOf(entity, type);
     keyed.push(...values.map((value) => ({ ...entity, ...value })));
-    if (values.length === 0 && isOwn) keyless.push(entity);
+    if (values.length === 0 && isOwn && globalIdOrNull(name) !== null) keyless.push(entity);
   }
   const holders = await lookUp(client, keyed);
   for (const { line, name, type, property, value } of keyed.filter((_, nth) => holders[nth] !== null))
@@ -146,7 +143,11 @@ async function misfitsAmong(
       code: 'CONFLICT',
       cause: `the graph has a ${type} with the ${property} ${value} already`,
     });
-  for (const { line, name, type } of await stillThere(client, keyless))
+  const stored = await readEntities(
+    client,
+    keyless.map(({ name }) => name),
+  );
+  for (const { line, name, type } of keyless.filter((_, nth) => stored[nth] !== null))
     misfits.push({ line, name, code: 'CONFLICT', cause: `the graph still has the ${type} ${name}`, isDouble: true });
   return misfits.toSorted((one, other) => one.line - other.line);
 }
@@ -162,74 +163,52 @@ function uniqueValuesOf({ properties }: Entity, type: DeclaredType): readonly Un
     });
 }
 
-async function stillThere(client: Client, entities: readonly Entity[]): Promise<readonly Entity[]> {
-  if (entities.length === 0) return [];
-  // A name that is no id has an error, and is null.
-  const { data, errors = [] } = await client.ask({
-    query: 'query StillThere($ids: [ID!]!) { nodes(ids: $ids) { id } }',
-    variables: { ids: entities.map(({ name }) => name) },
-  });
-  const { nodes } = (data ?? {}) as { readonly nodes?: readonly (object | null)[] };
-  if (nodes === undefined) throw new GraphError(errors);
-  return entities.filter((_, nth) => (nodes[nth] ?? null) !== null);
+/** An association of the file as one of its ends has it: `own` has a `field` that leads to `other`. */
+interface Entry extends Readonly<Record<'own' | 'other', string>> {
+  readonly line: number;
+  readonly field: DeclaredAssociation;
 }
 
-interface Schema {
-  readonly declared: readonly DeclaredType[];
-  readonly associationNames: ReadonlyMap<string, string>;
+/** Reads the entries that the file has for these fields. */
+async function* entriesOf(
+  graph: ExportedGraph,
+  fields: readonly DeclaredAssociation[],
+  associationNames: ReadonlyMap<string, string>,
+): AsyncGenerator<Entry> {
+  const fieldsAtEnds = (name?: string) => [
+    fields.find(({ type }) => type === name),
+    fields.find(({ inverse }) => inverse === name),
+  ];
+  const byType = new Map(graph.associationTypes.keys().map((type) => [type, fieldsAtEnds(associationNames.get(type))]));
+  if (!byType.values().some((ends) => ends.some(Boolean))) return;
+  for await (const records of graph.records())
+    for (const { line, from, type, to } of records.filter((record) => record?.kind === 'edge')) {
+      const [forward, back] = byType.get(type) ?? [];
+      if (forward) yield { line, field: forward, own: from, other: to };
+      if (back) yield { line, field: back, own: to, other: from };
+    }
 }
 
 /** The first line that gives a single association a second entry. One that was a list before has kept its older entries. */
-async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schema: Schema): Promise<Misfit | null> {
-  const singles = schema.declared.flatMap(({ associations }) => associations.filter(({ isList }) => !isList));
-  const singleEnds = new Map(
-    content.associationTypes.keys().map((typeInFile) => {
-      const name = schema.associationNames.get(typeInFile);
-      const ends = [singles.find(({ type }) => type === name), singles.find(({ inverse }) => inverse === name)];
-      return [typeInFile, ends];
-    }),
-  );
-  if (!singleEnds.values().some((ends) => ends.some(Boolean))) return null;
-
-  using entries = new DiskMap('');
-  const secondAmong = (edges: readonly AssociationRecord[]): Misfit | null => {
-    for (const { from, type, to, line } of edges)
-      for (const [end, single] of singleEnds.get(type)?.entries() ?? []) {
-        if (single === undefined) continue;
-        const [name, other] = end === 0 ? [from, to] : [to, from];
-        const key = `${single.type} ${name}`;
-        if ((entries.get(key) ?? other) !== other)
-          return { line, name, code: 'CONFLICT', cause: `${name} has a second ${single.field}, and can have only one` };
-        entries.set(key, other);
-      }
-    return null;
-  };
-  for await (const records of graph.records()) {
-    const second = entries.atomically(() => secondAmong(records.filter((record) => record?.kind === 'edge')));
-    if (second !== null) return second;
+async function secondOfSingle(entries: AsyncIterable<Entry>): Promise<Misfit | null> {
+  using ends = new DiskMap('');
+  for await (const { line, field, own: name, other } of entries) {
+    const key = `${field.type} ${name}`;
+    if ((ends.get(key) ?? other) !== other)
+      return { line, name, code: 'CONFLICT', cause: `${name} has a second ${field.field}, and can have only one` };
+    ends.set(key, other);
   }
   return null;
 }
 
 /** The first misfit to which a required association leads from an entity that would be created. */
-async function neededMisfit(graph: CheckedGraph, of: Schema & { readonly misfits: DiskMap }): Promise<Misfit | null> {
-  const required = of.declared.flatMap(({ associations }) => associations.filter(({ isRequired }) => isRequired));
-  for await (const records of graph.records())
-    for (const record of records) {
-      if (record?.kind !== 'edge') continue;
-      const { from, to, line } = record;
-      const name = of.associationNames.get(record.type);
-      const forward = required.find(({ type }) => type === name);
-      const field = forward ?? required.find(({ inverse }) => inverse === name);
-      if (field === undefined) continue;
-      const [dependent, needed] = forward === undefined ? [to, from] : [from, to];
-      const noted = of.misfits.get(dependent) === null ? of.misfits.get(needed) : null;
-      if (noted === null) continue;
-      const misfit = JSON.parse(noted) as Misfit;
-      return {
-        ...misfit,
-        cause: `${misfit.cause}, and it cannot be left out: line ${line} makes it the required ${field.field} of ${dependent}`,
-      };
-    }
+async function neededMisfit(entries: AsyncIterable<Entry>, misfits: DiskMap): Promise<Misfit | null> {
+  for await (const { line, field, own, other } of entries) {
+    const noted = misfits.get(own) === null ? misfits.get(other) : null;
+    if (noted === null) continue;
+    const misfit = JSON.parse(noted) as Misfit;
+    const reason = `line ${line} makes it the required ${field.field} of ${own}`;
+    return { ...misfit, cause: `${misfit.cause}, and it cannot be left out: ${reason}` };
+  }
   return null;
 }

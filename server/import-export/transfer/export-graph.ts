@@ -115,7 +115,7 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
       for (const address of filePathsIn(JSON.stringify(items)))
         if (!stage.hasFile(address)) await stage.addFile(address, (take) => reader.file(address, take));
     const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
-    for await (const lines of reader.associations(lists)) await stage.addAssociations(lines);
+    for await (const lines of reader.associations(lists)) stage.addAssociations(lines);
     done += items.length;
     onProgress({ stage: items[0]?.type ?? entity.type, done, total: Math.max(totalCount ?? 0, done) });
   }

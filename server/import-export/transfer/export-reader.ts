@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Client } from '#server/client/client.ts';
 import { outlineOf, type AssociationOutline, type EntityOutline } from '#server/declarations/graph-outline.ts';
@@ -30,8 +31,10 @@ interface EntityPage {
 interface ReadEdge {
   readonly time: string;
   readonly properties: Readonly<Record<string, unknown>>;
-  /** Null if it was just deleted, with its associations. */
-  readonly node: { readonly id: string } | null;
+  /** A declared association has it. Null if it was just deleted, with its associations. */
+  readonly node?: { readonly id: string } | null;
+  /** Any other one has only the id. */
+  readonly to?: string;
 }
 
 /** A position in the list of one entity's associations. */
@@ -167,10 +170,10 @@ export class ExportReader {
       for (const { of, page } of await this.#listPages(waiting.splice(0, listsPerRequest))) {
         const { from, isSymmetric } = of;
         const type = this.#associationName(of.type);
-        yield page.edges.flatMap(({ node, time, properties }) =>
-          node === null || (isSymmetric && from > node.id)
+        yield page.edges.flatMap(({ node, to = node?.id, time, properties }) =>
+          to === undefined || (isSymmetric && from > to)
             ? []
-            : { kind: 'association', from, type, to: node.id, time, properties },
+            : { kind: 'association', from, type, to, time, properties },
         );
         const after = nextOf(page);
         if (after !== null) waiting.push({ ...of, after });
@@ -195,8 +198,9 @@ export class ExportReader {
       Object.fromEntries(variables),
     );
     return positions.map((of, nth) => {
-      const list = data[`l${nth}`] ?? missing(`associations of ${of.from}`);
-      return { of, page: 'associations' in list ? withNodes(list.associations) : list };
+      const list = data[`l${nth}`];
+      assert(list !== undefined, `the answer lacks the associations of ${of.from}`);
+      return { of, page: 'associations' in list ? list.associations : list };
     });
   }
 
@@ -251,20 +255,8 @@ export class ExportReader {
   }
 }
 
-type ReadList = Connection<never> | { readonly associations: UndeclaredList };
-
-interface UndeclaredList extends Pick<Connection<never>, 'pageInfo'> {
-  readonly edges: readonly (Omit<ReadEdge, 'node'> & { readonly to: string })[];
-}
-
-function withNodes({ edges, pageInfo }: UndeclaredList): Connection<never> {
-  return { edges: edges.map(({ to, ...edge }) => ({ ...edge, node: { id: to } })), nodes: [], pageInfo };
-}
+type ReadList = Connection<never> | { readonly associations: Connection<never> };
 
 function nextOf({ pageInfo }: Connection<unknown>): string | null {
   return pageInfo.hasNextPage ? pageInfo.endCursor : null;
-}
-
-function missing(what: string): never {
-  throw new Error(`the answer lacks the ${what}`);
 }

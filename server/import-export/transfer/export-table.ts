@@ -2,12 +2,11 @@ import Papa from 'papaparse';
 import { formulaStart } from '#server/import-export/formats/column.ts';
 import { isAmbiguous } from '#server/import-export/formats/quoted-cells.ts';
 import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
-import { UsageError } from '#server/config/usage-error.ts';
-import { associationTypeOf } from './declared-types.ts';
+import { associationTypeOf, noAssociation, typeNamed } from './declared-types.ts';
 import { exportWith, type ExportSummary } from './export-graph.ts';
 import type { ExportForm } from './export-stage.ts';
 import type { ImportOptions } from './import-source.ts';
-import { readLine, type EntityLine } from './graph-file.ts';
+import type { EntityLine } from './graph-file.ts';
 
 export interface TableExportOptions extends ImportOptions {
   readonly type?: string | undefined;
@@ -20,21 +19,13 @@ export async function exportTable(options: TableExportOptions): Promise<ExportSu
   const { type } = options;
   return await exportWith(options, ({ types }) => {
     if (type !== undefined) {
-      const wanted = types.find((each) => each.type === type);
-      if (wanted === undefined)
-        throw new UsageError(`There is no entity type ${type}. ${known(types.map((each) => each.type))}`);
-      return {
-        outline: [{ type, associations: [] }],
-        form: csvForm('entities', new Map([[type, wanted.key]]), wanted.properties),
-      };
+      const { key, properties } = typeNamed(type, types);
+      return { outline: [{ type, associations: [] }], form: csvForm('entity', new Map([[type, key]]), properties) };
     }
     const edge = associationTypeOf(options.edge ?? 'friend', types);
     const owners = types.filter(({ associations }) => associations.some((each) => each.type === edge));
     const association = owners[0]?.associations.find((each) => each.type === edge);
-    if (association === undefined)
-      throw new UsageError(
-        `There is no association type ${edge}. ${known(types.flatMap(({ associations }) => associations.map((each) => each.type)))}`,
-      );
+    if (association === undefined) throw noAssociation(edge, undefined, types);
     const associations = [{ type: edge, isSymmetric: association.inverse === edge }];
     // The entities at the other end are read for their names.
     const targets = types.filter((each) => association.to.includes(each.type) && !owners.includes(each));
@@ -44,13 +35,9 @@ export async function exportTable(options: TableExportOptions): Promise<ExportSu
     ];
     return {
       outline: ends,
-      form: csvForm('associations', new Map(types.map((each) => [each.type, each.key])), association.properties),
+      form: csvForm('association', new Map(types.map((each) => [each.type, each.key])), association.properties),
     };
   });
-}
-
-function known(types: readonly string[]): string {
-  return `The nodes declare ${[...new Set(types)].join(', ') || 'none'}.`;
 }
 
 /** Without this mark, spreadsheets assume another encoding, which garbles names. */
@@ -61,7 +48,7 @@ const byteOrderMark = '\uFEFF';
  * the property that names its entities. Null: they are named by their ids.
  */
 function csvForm(
-  holds: 'entities' | 'associations',
+  holds: 'entity' | 'association',
   keys: ReadonlyMap<string, string | null>,
   declared: DeclaredType['properties'],
 ): ExportForm {
@@ -75,37 +62,33 @@ function csvForm(
     });
   const nameOf = ({ id, type, properties }: EntityLine): string => {
     const key = keys.get(type) ?? null;
-    if (holds === 'entities') for (const name of Object.keys(properties)) if (name !== key) titles.add(name);
     const name = key === null ? null : properties[key];
     return typeof name === 'string' ? name : id;
   };
   return {
     holdsFiles: false,
     nameOf,
-    noteAssociation: ({ properties }) => {
-      for (const name of Object.keys(properties)) titles.add(name);
+    note: ({ kind, type, properties }) => {
+      const key = kind === 'entity' ? keys.get(type) : null;
+      if (kind === holds) for (const name of Object.keys(properties)) if (name !== key) titles.add(name);
     },
-    begin: () => {
-      if (holds === 'entities') titles.add('createdAt');
-      const first = holds === 'entities' ? [[...keys.values()][0] ?? 'id'] : ['from', 'to', 'time'];
-      return `${byteOrderMark}${rows([[...first, ...titles]])}`;
-    },
-    entities: (text) => {
-      const lines = holds === 'entities' ? text.trimEnd().split('\n') : [];
-      const entities = lines.map((line) => readLine(line)).filter((line) => line.kind === 'entity');
+    text: (line, nameOfId) => {
+      if (line.kind === 'graph') {
+        if (holds === 'entity') titles.add('createdAt');
+        const first = holds === 'entity' ? [[...keys.values()][0] ?? 'id'] : ['from', 'to', 'time'];
+        return `${byteOrderMark}${row([...first, ...titles])}`;
+      }
+      if (line.kind === 'association')
+        return row([nameOfId(line.from), nameOfId(line.to), line.time, ...cellsOf(line.properties)]);
+      if (line.kind !== 'entity' || holds !== 'entity') return '';
       // An undeclared property `createdAt` wins: it holds the time that an import could not set.
-      return rows(
-        entities.map((line) => [nameOf(line), ...cellsOf({ createdAt: line.createdAt, ...line.properties })]),
-      );
+      return row([nameOf(line), ...cellsOf({ createdAt: line.createdAt, ...line.properties })]);
     },
-    association: ({ time, properties }, { from, to }) => rows([[from, to, time, ...cellsOf(properties)]]),
-    end: () => '',
   };
 }
 
 /** Texts that a spreadsheet would take for a formula get an apostrophe before them, which an import removes again. */
-function rows(cells: readonly (readonly unknown[])[]): string {
-  if (cells.length === 0) return '';
+function row(cells: unknown[]): string {
   const quotes = (value: unknown): boolean => typeof value === 'string' && isAmbiguous(value);
-  return `${Papa.unparse(cells as unknown[][], { quotes, escapeFormulae: formulaStart, newline: '\n' })}\n`;
+  return `${Papa.unparse([cells], { quotes, escapeFormulae: formulaStart })}\n`;
 }

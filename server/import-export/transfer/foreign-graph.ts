@@ -1,34 +1,37 @@
 import type { GraphRecord, NodeRecord } from '#server/import-export/formats/graph-record.ts';
 import type { FileValues } from '#server/import-export/formats/file-values.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
+import type { FormatOptions } from '#server/import-export/formats/format-options.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { recogniseGraph, type RecognisedGraph } from '#server/import-export/formats/recognise-graph.ts';
 import { GraphSurvey } from './graph-survey.ts';
-import { UnreadLines, type CheckedGraph, type DryRun, type EntityRecord, type ImportRecord } from './import-records.ts';
-import { linesOfSource, inFile } from './import-source.ts';
-import type { EdgeImportOptions, ImportSource } from './import-source.ts';
+import { UnreadLines, type DryRun, type EntityRecord, type ImportRecord } from './import-records.ts';
+import { linesOfSource, type EdgeImportOptions, type ImportSource } from './import-source.ts';
 import { friends, titlesOfKey, ofEveryEntity, type ImportKinds } from './declared-types.ts';
 import { refusedValue } from './declared-values.ts';
 import { newKeyOf } from './find/entity-names.ts';
 import { withColumn } from './send-lines.ts';
 import { splitForeignKeys } from './foreign-keys.ts';
 
+type Records = AsyncIterable<readonly GraphRecord[]>;
+export type ForeignGraph = Awaited<ReturnType<typeof checkForeignGraph>>;
+
 /** Reads a graph that another program wrote. Counts its entities, and finds the edges that must not be sent, such as repeated ones. */
-export async function checkForeignGraph(
-  source: ImportSource,
-  options: EdgeImportOptions,
-  kinds: ImportKinds,
-): Promise<CheckedGraph> {
-  const { file } = options;
+export async function checkForeignGraph(source: ImportSource, options: EdgeImportOptions, kinds: ImportKinds) {
+  const lines = (onRead?: typeof options.onProgress) => linesOfSource(source, options.file, onRead);
+  const graph = await recogniseGraph(lines(), formatOptionsOf(options, kinds));
+  const read = () => graph.values.readAll(graph.records(lines()));
+  const survey = source.temporary.use(new GraphSurvey(graph, kinds));
   const unread = new UnreadLines(options);
-  const { graph, survey } = await surveyOf(source, options, { kinds, unread }).catch((error: unknown) => {
-    throw inFile(file, error);
-  });
+  for await (const records of graph.records(lines(options.onProgress))) survey.add(records, unread);
+  survey.finish();
+  checkContent(survey, graph, options, kinds);
+  for (const refusal of graph.values.refusals) unread.add(refusal);
+  for await (const refusal of refusedRecords(read(), graph, survey, kinds)) unread.add(refusal);
   const { countsLine, edges, nodes } = survey;
   const counts = countsLine === null ? [] : [`line ${countsLine}: it counts people and edges, and is left out`];
-  const readAgain = () =>
-    recordsToSend(graph.values.readAll(graph.records(linesOfSource(source, file))), survey, kinds);
-  const foreignKeys = [...kinds.foreignKeys.keys()].filter((field) => graph.values.hasOfNodes(field));
+  const readAgain = () => recordsToSend(read(), survey, kinds);
+  const foreignKeys = [...kinds.foreignKeys.values()].filter(({ field }) => graph.values.hasOfNodes(field));
   const found: DryRun = {
     format: graph.description,
     entities: survey.entities,
@@ -48,13 +51,15 @@ export async function checkForeignGraph(
   };
   return {
     found,
-    ofExport: null,
+    /** The associations that columns of entities hold. */
     foreignKeys,
+    hasForeignKeys: foreignKeys.length > 0,
     hasCreatedAt: graph.values.hasOfNodes('createdAt'),
+    associationTypes: new Map(kinds.association === null ? [] : [[kinds.association, 1]]),
     header: graph.header,
-    columnTitle: (property) => graph.values.otherTitle(property),
-    progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
-    records: async function* () {
+    values: graph.values,
+    bar: { stage: 'friendships', total: found.associations + nodes + survey.loops },
+    async *records(): AsyncGenerator<readonly ImportRecord[]> {
       if (foreignKeys.length + kinds.from.required.length === 0) return yield* readAgain();
       const split = (record: EntityRecord) => splitForeignKeys(record, kinds);
       for await (const some of readAgain())
@@ -131,44 +136,12 @@ function checkContent(
       );
 }
 
-async function surveyOf(
-  source: ImportSource,
-  options: EdgeImportOptions,
-  { kinds, unread }: { readonly kinds: ImportKinds; readonly unread: UnreadLines },
-): Promise<{ readonly graph: RecognisedGraph; readonly survey: GraphSurvey }> {
-  const graph = await recogniseForeign(source, options, kinds);
-  const survey = new GraphSurvey({
-    isSymmetric: kinds.isSymmetric,
-    isOneType: kinds.from === kinds.to,
-    mayBeginWithCounts: graph.header === null && graph.holds === 'edges',
-    isTable: graph.holds === 'nodes',
-    foreignKeys: kinds.foreignKeys,
-    values: graph.values,
-    onUnread: (record) => unread.add(record),
-  });
-  source.temporary.use(survey);
-  for await (const records of graph.records(linesOfSource(source, options.file, options.onProgress)))
-    survey.add(records);
-  survey.finish();
-  checkContent(survey, graph, options, kinds);
-  for (const refusal of graph.values.refusals) unread.add(refusal);
-  const refused = refusedRecords(graph, { survey, kinds, lines: () => linesOfSource(source, options.file) });
-  for await (const refusal of refused) unread.add(refusal);
-  return { graph, survey };
-}
-
-interface Surveyed {
-  readonly survey: GraphSurvey;
-  readonly kinds: ImportKinds;
-  readonly lines: () => AsyncIterable<readonly string[]>;
-}
-
 /** The lines with a value that its declaration refuses. It takes another reading, since only the whole file shows what a value means. */
-async function* refusedRecords({ values, records }: RecognisedGraph, { survey, kinds, lines }: Surveyed) {
+async function* refusedRecords(records: Records, { values }: RecognisedGraph, survey: GraphSurvey, kinds: ImportKinds) {
   const { from, checks, edgeChecks } = kinds;
   const mayRefuseNodes = survey.nodes > 0 && [from.key, ...values.namesOf('node')].some((name) => checks.has(name));
   if (!mayRefuseNodes && !values.namesOf('edge').some((name) => edgeChecks.has(name))) return;
-  for await (const some of values.readAll(records(lines())))
+  for await (const some of records)
     for (const record of some) {
       if (record.kind === 'unread' || survey.sumRows.leftOut.has(record.line)) continue;
       const key = record.kind === 'node' &&
@@ -181,14 +154,9 @@ async function* refusedRecords({ values, records }: RecognisedGraph, { survey, k
     }
 }
 
-/** Recognises the format of a file by its first lines. Throws FormatError and TextFileError. */
-function recogniseForeign(
-  source: ImportSource,
-  options: EdgeImportOptions,
-  kinds: ImportKinds,
-): Promise<RecognisedGraph> {
-  const { file, edge, skipErrors = false } = options;
-  return recogniseGraph(linesOfSource(source, file), {
+function formatOptionsOf(options: EdgeImportOptions, kinds: ImportKinds): FormatOptions {
+  const { edge, skipErrors } = options;
+  return {
     ...options,
     key: kinds.association === null ? kinds.from.key : undefined,
     isKeyOptional: kinds.association === null && kinds.from.isKeyless,
@@ -202,19 +170,15 @@ function recogniseForeign(
     ),
     endTitles: edge === undefined ? undefined : { from: titlesOfKey(kinds.from), to: titlesOfKey(kinds.to) },
     joinsTypes: edge !== undefined && (kinds === friends || kinds.from !== kinds.to),
-  });
+  };
 }
 
-async function* recordsToSend(
-  records: AsyncIterable<readonly GraphRecord[]>,
-  survey: GraphSurvey,
-  kinds: ImportKinds,
-): AsyncGenerator<readonly ImportRecord[]> {
+async function* recordsToSend(records: Records, survey: GraphSurvey, kinds: ImportKinds) {
   const { type } = kinds.from;
   const association = kinds.association ?? '';
   let edges = 0;
   for await (const some of records) {
-    yield some.map((record) => {
+    yield some.map((record): ImportRecord => {
       if (record.kind === 'node') return survey.sumRows.leftOut.has(record.line) ? null : entityOf(record, kinds);
       if (record.kind === 'unread') return record;
       // An edge from an entity to itself is not sent, but its entity is.

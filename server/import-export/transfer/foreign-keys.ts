@@ -1,10 +1,10 @@
 /** Columns in a table of entities that hold the key of another entity, as tables of SQL databases have them. Each stands for a single association. */
-import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { ImportKinds, NamedKind } from './declared-types.ts';
+import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyWithoutSpaces, type EntityNames } from './find/entity-names.ts';
-import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
+import { keyWithoutSpaces, type EntityNames, type Name } from './find/entity-names.ts';
+import type { GraphImport } from './import-batches.ts';
+import type { AssociationRecord, EntityRecord, ImportRecord, SentGraph, SentRecord } from './import-records.ts';
 import { inRequests } from './find/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. These are as old as the entity. */
@@ -29,70 +29,40 @@ export function splitForeignKeys(
   return { entity: { ...entity, properties: own, ...(endNames && { endNames }) }, associations };
 }
 
-interface Checking {
-  readonly client: Client;
-  readonly file: string;
-  readonly known: EntityNames;
-}
-
-/** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
-export async function checkForeignKeys(graph: CheckedGraph, { client, file, known }: Checking): Promise<void> {
-  using inFile = new DiskMap('');
-  /** The entities come before the associations. */
-  const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
-    for await (const records of graph.records()) {
-      inFile.atomically(() => {
-        for (const record of records)
-          if (record?.kind === 'node') inFile.set(`${record.type} ${keyWithoutSpaces(record.name)}`, '');
-      });
-      yield records
-        .filter(isAssociation)
-        .filter(
-          ({ foreignKey, to }) =>
-            foreignKey?.to && inFile.get(`${foreignKey.to.type} ${keyWithoutSpaces(to)}`) === null,
-        );
-    }
-  };
-  for await (const some of inRequests(toOthers())) {
-    const names = some.flatMap(({ foreignKey, to }) => (foreignKey?.to ? [{ kind: foreignKey.to, name: to }] : []));
-    const missing = some[(await known.lookUp(client, names)).indexOf(null)];
-    if (missing === undefined) continue;
-    throw new UsageError(
-      `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
-    );
-  }
-}
-
-/** Throws UsageError for the first row that would create an entity without a required association. */
-export async function checkRequired(
-  graph: CheckedGraph,
-  kind: NamedKind,
-  { client, file, known }: Checking,
+/**
+ * Throws UsageError for the first row that would create an entity without a required association, or else for the first
+ * foreign key that names an entity of neither the file nor the graph.
+ */
+export async function checkForeignKeys(
+  graph: SentGraph,
+  { options, target }: GraphImport,
+  { kinds: { from }, known }: { readonly kinds: ImportKinds; readonly known: EntityNames },
 ): Promise<void> {
-  if (kind.required.length === 0) return;
-  const withEmptyCells = async function* (): AsyncGenerator<readonly EntityRecord[]> {
-    for await (const records of graph.records()) {
-      yield records.flatMap((record) => (record?.kind === 'node' && record.emptyField !== undefined ? record : []));
-      // The associations come after all entities, from another reading of the file.
-      if (records.some(isAssociation)) return;
+  if (!graph.hasForeignKeys && from.required.length === 0) return;
+  using inFile = new DiskMap('');
+  /** The entity that the graph must have for this record. All entities come before the foreign keys. */
+  const neededBy = (record: ImportRecord): readonly (Name & { readonly record: SentRecord })[] => {
+    if (record?.kind === 'node') {
+      inFile.set(`${record.type} ${keyWithoutSpaces(record.name)}`, '');
+      return record.emptyField === undefined ? [] : [{ kind: from, name: record.name, record }];
     }
+    if (record?.kind !== 'edge' || record.foreignKey?.to === undefined) return [];
+    const [kind, name] = [record.foreignKey.to, record.to];
+    return inFile.get(`${kind.type} ${keyWithoutSpaces(name)}`) === null ? [{ kind, name, record }] : [];
   };
-  for await (const some of inRequests(withEmptyCells())) {
-    const names = some.map(({ name }) => ({ kind, name }));
-    const row = some[(await known.lookUp(client, names)).indexOf(null)];
-    if (row === undefined) continue;
-    throw new UsageError(
-      `${file}, line ${row.line}: ${missingField(row)}. Nothing was imported: give the key of the other end in a column ${row.emptyField}, leave out such rows with --skip-errors, or add --allow-incomplete if a later file has these associations.`,
-    );
+  for await (const some of inRequests(graph.records(), neededBy)) {
+    const { record } = some[(await known.lookUp(target.clients[0], some)).indexOf(null)] ?? {};
+    if (record === undefined) continue;
+    const problem =
+      record.kind === 'edge'
+        ? `${missingEnd(record)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`
+        : `${missingField(record)}. Nothing was imported: give the key of the other end in a column ${record.emptyField}, leave out such rows with --skip-errors, or add --allow-incomplete if a later file has these associations.`;
+    throw new UsageError(`${options.file}, line ${record.line}: ${problem}`);
   }
 }
 
 export function missingField({ emptyField, type }: EntityRecord): string {
   return `${emptyField} is empty, but a new ${type} requires it`;
-}
-
-function isAssociation(record: ImportRecord): record is AssociationRecord {
-  return record?.kind === 'edge';
 }
 
 /** Why an association cannot be sent although its line was read. */

@@ -54,7 +54,7 @@ test('a stage writes the oldest entities first and leaves out what leads out of 
   writeFileSync(file, 'what was there before');
   const stage = await GraphStage.open(file);
   stage.addEntities([entity('d'), entity('c')]);
-  await stage.addAssociations([association('c', 'a'), association('d', 'later')]);
+  stage.addAssociations([association('c', 'a'), association('d', 'later')]);
   stage.addEntities([entity('b'), entity('a')]);
   expect(readFileSync(file, 'utf8'), 'nothing is touched yet').toBe('what was there before');
   expect(await stage.finish({ cluster: 'c', index: '9' })).toEqual({ associations: 1, leftOut: 1 });

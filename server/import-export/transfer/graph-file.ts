@@ -14,15 +14,10 @@ import {
 import { parseJson } from '#server/import-export/text/parse-json.ts';
 import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import {
-  UnreadLines,
-  type CheckedGraph,
-  type DryRun,
-  type ExportContent,
-  type ImportRecord,
-  type FileLine,
-} from './import-records.ts';
-import { linesOfSource, inFile, type ImportOptions, type ImportSource } from './import-source.ts';
+import { filledLines } from '#server/import-export/formats/json-lines.ts';
+import { isObject } from '#server/import-export/formats/json-values.ts';
+import { UnreadLines, type CheckedGraph, type ImportRecord } from './import-records.ts';
+import { linesOfSource, type ImportOptions, type ImportSource } from './import-source.ts';
 import { DiskMap } from './disk-map.ts';
 
 export const graphFileVersion = 1;
@@ -36,7 +31,7 @@ export interface GraphOrigin {
   readonly undeclared?: readonly string[];
 }
 
-type GraphLine =
+export type GraphLine =
   | ({ readonly kind: 'graph'; readonly version: number } & GraphOrigin)
   | EntityLine
   | FileLine
@@ -49,6 +44,13 @@ export interface EntityLine extends PlainEntityLine {
   /** The files in base64, by their paths, which the properties contain. Missing: no entity before lacked any. */
   readonly pictures?: Readonly<Record<string, string>>;
 }
+
+/** `data` is in base64. The parts of a file are in a row, and count from 0. */
+export type FileLine = { readonly address: string } & (
+  | { readonly kind: 'picture'; readonly data: string }
+  | (Readonly<Record<'name' | 'type' | 'data', string>> & { readonly kind: 'file'; readonly part: number })
+  | { readonly kind: 'taken-down' }
+);
 
 export const writeLine: (line: GraphLine) => string = jsonLine;
 
@@ -64,7 +66,10 @@ const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number
 
 /** Checks the form of a line; the cluster checks its values. Throws UsageError, or TextFileError with the column. `location`: for that error. */
 export function readLine(text: string, location = { file: 'graph', line: 1 }): GraphLine {
-  const line = parse(text, location.file, location.line);
+  const rounded = roundedNumber(text);
+  if (rounded !== null) throw new UsageError(rounded);
+  const line = parseJson(location.file, text, location.line);
+  if (!isObject(line)) throw new UsageError(`expected a JSON object, found ${shown(text)}`);
   const { kind, version, createdAt } = line;
   const fields = typeof kind === 'string' && Object.hasOwn(fieldsOf, kind) ? fieldsOf[kind] : undefined;
   if (fields === undefined)
@@ -93,192 +98,141 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) || value === null ? 'list' : typeof value;
 }
 
-function parse(text: string, file: string, line: number): Readonly<Record<string, unknown>> {
-  const rounded = roundedNumber(text);
-  if (rounded !== null) throw new UsageError(rounded);
-  const value = parseJson(file, text, line);
-  if (typeof value === 'object' && value !== null && !Array.isArray(value))
-    return value as Readonly<Record<string, unknown>>;
-  throw new UsageError(`expected a JSON object, found ${shown(text)}`);
-}
-
 function shown(value: unknown): string {
   return (JSON.stringify(value) ?? '').slice(0, 80);
 }
 
-/** Reads the file of an export, and checks that it is whole and that its associations refer to entities of the file. */
-export async function checkExport(source: ImportSource, options: ImportOptions): Promise<CheckedGraph> {
-  const { file, skipErrors = false, onProgress } = options;
-  /** For each entity of the file, its line. */
-  const lineOf = source.temporary.use(new DiskMap(''));
+export interface ExportedGraph extends CheckedGraph {
+  /** Null if the first line is left out. */
+  readonly origin: GraphOrigin | null;
+  readonly entityTypes: ReadonlySet<string>;
+  /** Reads the pictures and files that have their own lines. */
+  readonly separateFiles: () => AsyncIterable<FileLine>;
+}
+
+/**
+ * Reads the file of an export, and checks that it is whole and that its associations refer to entities of the file.
+ * Later readings check nothing: they look up which lines the first one has left out.
+ */
+export async function checkExport(source: ImportSource, options: ImportOptions): Promise<ExportedGraph> {
+  const { file, skipErrors, onProgress } = options;
+  const lines = (onRead?: typeof onProgress) => filledLines(linesOfSource(source, file, onRead));
+  using survey = new ExportSurvey(options);
+  const causes = source.temporary.use(new DiskMap(''));
   const unread = new UnreadLines(options);
-  const content: NotedContent = {
-    cluster: '',
-    entityTypes: new Set(),
-    associationTypes: new Map(),
-    fileLines: new Set(),
-  };
-  let isRight = false;
-  const read = async function* (onRead?: ImportOptions['onProgress']): AsyncGenerator<readonly ImportRecord[]> {
-    const reader = new ExportLines({ file, lineOf, skipErrors, isRight, content });
-    for await (const texts of linesOfSource(source, file, onRead)) {
-      let records: readonly ImportRecord[] = [];
-      lineOf.atomically(() => (records = texts.flatMap((text) => reader.read(text))));
-      yield records;
+  for await (const some of lines(onProgress))
+    for (const { line, text } of some) {
+      const cause = survey.add(text, line);
+      if (cause === null) continue;
+      unread.add({ line, cause });
+      causes.set(String(line), cause);
     }
-    reader.finish();
-  };
-  let entities = 0;
-  let associations = 0;
-  let hasCreatedAt = false;
-  try {
-    for await (const records of read(onProgress)) {
-      for (const record of records) {
-        hasCreatedAt ||= record?.kind === 'node' && record.createdAt !== undefined;
-        if (record?.kind === 'node') entities += 1;
-        else if (record?.kind === 'edge') associations += 1;
-        else if (record !== null) unread.add(record);
-      }
-    }
-  } catch (error) {
-    throw inFile(file, error);
-  }
-  isRight = unread.count === 0;
-  const found: DryRun = {
-    format: 'a graph that `export` wrote',
-    entities,
-    associations,
-    repeatedLines: 0,
-    linesToOneself: 0,
-    linesLeftOut: unread.count,
-    doubts: [],
-    first: [],
-    unread: unread.shown,
-  };
+  if (!survey.isEnded && !skipErrors)
+    throw new UsageError(`${file} is incomplete: its end is missing. Nothing was imported.`);
+  const { origin, entities, associations, entityTypes, associationTypes, fileLines, hasCreatedAt } = survey;
+  const counts = { entities, associations, repeatedLines: 0, linesToOneself: 0, linesLeftOut: unread.count };
   return {
-    found,
-    ofExport: content,
-    foreignKeys: [],
+    isExport: true,
+    found: { format: 'a graph that `export` wrote', ...counts, doubts: [], first: [], unread: unread.shown },
+    origin,
+    entityTypes,
+    associationTypes,
     hasCreatedAt,
-    header: null,
-    progress: { stage: 'entities and associations', total: entities + associations },
-    records: () => read(),
-    separateFiles: () => filesAt(content.fileLines, source, file),
+    async *records() {
+      for await (const some of lines())
+        yield some.flatMap(({ line, text }): readonly ImportRecord[] => {
+          const cause = unread.count === 0 ? null : causes.get(String(line));
+          return cause === null ? recordsOf(readLine(text), { line, text }) : [{ kind: 'unread', line, text, cause }];
+        });
+    },
+    async *separateFiles() {
+      if (fileLines.size === 0) return;
+      for await (const some of lines())
+        yield* some.flatMap(({ line, text }) => (fileLines.has(line) ? readLine(text) : [])).filter(isFileLine);
+    },
   };
 }
 
-async function* filesAt(lines: ReadonlySet<number>, source: ImportSource, file: string): AsyncGenerator<FileLine> {
-  if (lines.size === 0) return;
-  let line = 0;
-  for await (const texts of linesOfSource(source, file))
-    for (const text of texts) {
-      line += 1;
-      const read = lines.has(line) ? readLine(text) : null;
-      if (read !== null && isFileLine(read)) yield read;
-    }
+/** The first line counts as a record that sends nothing. Files and the end have none. */
+function recordsOf(line: GraphLine, origin: { readonly line: number; readonly text: string }): readonly ImportRecord[] {
+  if (line.kind === 'association') return [{ ...line, ...origin, kind: 'edge' }];
+  if (line.kind !== 'entity') return line.kind === 'graph' ? [null] : [];
+  const { id: name, pictures, properties, type, createdAt } = line;
+  return [{ ...origin, kind: 'node', type, name, properties, createdAt, ...(pictures && { pictures }) }];
 }
 
 function isFileLine(line: GraphLine): line is FileLine {
   return line.kind === 'picture' || line.kind === 'file' || line.kind === 'taken-down';
 }
 
-interface NotedContent extends ExportContent {
-  cluster: string;
-  schema?: string | undefined;
-  undeclared?: readonly unknown[];
-  readonly entityTypes: Set<string>;
-  readonly associationTypes: Map<string, number>;
-  readonly fileLines: Set<number>;
-}
-
 /** More than any schema has. A file with further names is refused for one of these. */
 const typesMax = 10_000;
 
-interface ExportLinesOptions {
-  readonly content: NotedContent;
-  readonly file: string;
-  readonly lineOf: DiskMap;
-  readonly skipErrors: boolean;
-  /** The file was read before, and every line is right where it stands. */
-  readonly isRight: boolean;
-}
+/** What the first reading of an export has found so far. */
+class ExportSurvey {
+  readonly #options: ImportOptions;
+  readonly #ids = new DiskMap('');
+  readonly entityTypes = new Set<string>();
+  readonly associationTypes = new Map<string, number>();
+  readonly fileLines = new Set<number>();
+  origin: GraphOrigin | null = null;
+  entities = 0;
+  associations = 0;
+  hasCreatedAt = false;
+  isEnded = false;
 
-class ExportLines {
-  readonly #of: ExportLinesOptions;
-  #line = 0;
-  #entities = 0;
-  #associations = 0;
-  #isEnded = false;
-
-  constructor(of: ExportLinesOptions) {
-    this.#of = of;
+  constructor(options: ImportOptions) {
+    this.#options = options;
   }
 
-  /** The record of the next line. Empty lines, pictures and the end have none. */
-  read(text: string): readonly ImportRecord[] {
-    this.#line += 1;
-    if (text.trim() === '') return [];
-    const origin = { line: this.#line, text };
+  /** Returns why the line must be left out, or null. */
+  add(text: string, number: number): string | null {
     try {
-      const line = readLine(text, { file: this.#of.file, line: this.#line });
-      const wrong = this.#wrongPosition(line);
-      if (wrong !== null) return [{ ...origin, kind: 'unread', cause: wrong }];
-      this.#note(line);
-      if (line.kind === 'graph') return [null];
-      if (isFileLine(line)) return [];
-      if (line.kind === 'entity') {
-        this.#entities += 1;
-        const { id: name, pictures: files, properties, type, createdAt } = line;
-        return [{ ...origin, kind: 'node', type, name, properties, createdAt, ...(files && { pictures: files }) }];
-      }
-      if (line.kind === 'association') {
-        this.#associations += 1;
-        return [{ ...line, ...origin, kind: 'edge' }];
-      }
-      this.#isEnded = true;
-      return [];
+      const line = readLine(text, { file: this.#options.file, line: number });
+      const wrong = this.#wrongPosition(line, number);
+      if (wrong === null) this.#note(line, number);
+      return wrong;
     } catch (error) {
-      if (error instanceof UsageError) return [{ ...origin, kind: 'unread', cause: error.message }];
+      if (error instanceof UsageError) return error.message;
       // Without --skip-errors, the message names the column too.
-      if (!(error instanceof TextFileError) || !this.#of.skipErrors) throw error;
-      return [{ ...origin, kind: 'unread', cause: error.reason }];
+      if (error instanceof TextFileError && this.#options.skipErrors) return error.reason;
+      throw error;
     }
   }
 
-  #note(line: GraphLine): void {
-    const { content } = this.#of;
-    const { entityTypes, associationTypes } = content;
-    if (line.kind === 'graph')
-      [content.cluster, content.schema, content.undeclared] = [line.cluster, line.schema, [line.undeclared].flat()];
-    else if (isFileLine(line)) content.fileLines.add(this.#line);
-    else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
-    else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))
-      associationTypes.set(line.type, this.#line);
+  [Symbol.dispose](): void {
+    this.#ids.close();
+  }
+
+  #note(line: GraphLine, number: number): void {
+    if (line.kind === 'graph') this.origin = line;
+    else if (line.kind === 'end') this.isEnded = true;
+    else if (line.kind === 'entity') {
+      this.entities += 1;
+      this.hasCreatedAt ||= line.createdAt !== undefined;
+      this.#ids.set(line.id, '');
+      if (this.entityTypes.size < typesMax) this.entityTypes.add(line.type);
+    } else if (line.kind === 'association') {
+      this.associations += 1;
+      if (this.associationTypes.size < typesMax) this.associationTypes.getOrInsert(line.type, number);
+    } else this.fileLines.add(number);
   }
 
   /** Why a line must not stand where it does; null: it may. */
-  #wrongPosition(line: GraphLine): string | null {
-    if (this.#of.isRight) return null;
-    if (this.#isEnded) return 'there are lines after the end';
-    if ((this.#line === 1) !== (line.kind === 'graph')) return 'the first line must be the only one of kind graph';
+  #wrongPosition(line: GraphLine, number: number): string | null {
+    const { entities, associations } = this;
+    if (this.isEnded) return 'there are lines after the end';
+    if ((number === 1) !== (line.kind === 'graph')) return 'the first line must be the only one of kind graph';
     if (line.kind === 'entity') {
-      if (this.#associations > 0) return 'an entity comes after an association';
-      const known = this.#of.lineOf.get(line.id);
-      if (known === null) this.#of.lineOf.set(line.id, String(this.#line));
-      return known === null || known === String(this.#line) ? null : `the id ${line.id} occurs twice`;
+      if (associations > 0) return 'an entity comes after an association';
+      return this.#ids.get(line.id) === null ? null : `the id ${line.id} occurs twice`;
     }
     if (line.kind === 'association') {
-      const unknown = [line.from, line.to].find((id) => this.#of.lineOf.get(id) === null);
+      const unknown = [line.from, line.to].find((id) => this.#ids.get(id) === null);
       return unknown === undefined ? null : `no entity of the file has the id ${unknown}`;
     }
-    const [entities, associations] = [this.#entities, this.#associations];
     const isWhole = line.kind !== 'end' || (line.entities === entities && line.associations === associations);
-    if (isWhole || this.#of.skipErrors) return null;
+    if (isWhole || this.#options.skipErrors) return null;
     return `it should contain ${line.entities} entities and ${line.associations} associations, but contains ${entities} and ${associations}`;
-  }
-
-  finish(): void {
-    if (!this.#isEnded && !this.#of.skipErrors)
-      throw new UsageError(`${this.#of.file} is incomplete: its end is missing. Nothing was imported.`);
   }
 }

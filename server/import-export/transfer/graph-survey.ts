@@ -1,38 +1,19 @@
-import type {
-  Fields,
-  EdgeRecord,
-  PlainEdge,
-  PlainRecord,
-  UnreadRecord,
-} from '#server/import-export/formats/graph-record.ts';
-import type { FileValues } from '#server/import-export/formats/file-values.ts';
+import type { Fields, EdgeRecord, PlainEdge, PlainRecord } from '#server/import-export/formats/graph-record.ts';
+import type { RecognisedGraph } from '#server/import-export/formats/recognise-graph.ts';
 import { noHabits } from '#server/import-export/formats/column.ts';
 import { SumRows } from '#server/import-export/formats/sum-rows.ts';
 import { type ImportKinds } from './declared-types.ts';
 import { keyWithoutSpaces } from './find/entity-names.ts';
 import { RepeatedItems } from './repeated-items.ts';
-
-interface SurveyOptions {
-  /** An edge from a to b is the same as one from b to a. */
-  readonly isSymmetric: boolean;
-  /** Both ends are of one type: the same name is the same entity. */
-  readonly isOneType: boolean;
-  /** The file does not name its columns, so its first line may hold the numbers of people and edges. */
-  readonly mayBeginWithCounts: boolean;
-  /** The file is a table of entities, which a spreadsheet may have written. */
-  readonly isTable: boolean;
-  readonly foreignKeys: ImportKinds['foreignKeys'];
-  readonly onUnread: (record: UnreadRecord) => void;
-  /** Is shown all values, so that the second reading knows what they mean. */
-  readonly values: FileValues;
-}
+import type { UnreadLines } from './import-records.ts';
 
 const recordsShown = 5;
 const latestMax = 2 ** 16;
 
 /** Reads all records of a file before the first is sent. Counts them, and finds those that must not be sent, such as repeated edges. */
 export class GraphSurvey {
-  readonly #options: SurveyOptions;
+  readonly #graph: RecognisedGraph;
+  readonly #kinds: ImportKinds;
   readonly #entities = new RepeatedItems();
   readonly #edges = new RepeatedItems();
   /** Edges near each other often name the same entities, which need not be added again. */
@@ -57,25 +38,27 @@ export class GraphSurvey {
   loops = 0;
   repeated = 0;
 
-  constructor(options: SurveyOptions) {
-    this.#options = options;
+  constructor(graph: RecognisedGraph, kinds: ImportKinds) {
+    this.#graph = graph;
+    this.#kinds = kinds;
   }
 
-  add(records: readonly PlainRecord[]): void {
-    for (const record of this.#options.values.see(records)) {
-      if (record.kind === 'node' && this.#options.isTable && !this.sumRows.see(record)) continue;
+  /** Also shows all values to their columns, so that the second reading knows what they mean. */
+  add(records: readonly PlainRecord[], unread: UnreadLines): void {
+    for (const record of this.#graph.values.see(records)) {
+      if (record.kind === 'node' && this.#graph.holds === 'nodes' && !this.sumRows.see(record)) continue;
       if (this.shown.length < recordsShown && record.kind !== 'unread') this.shown.push(record);
       if (record.kind === 'edge') this.#addEdge(record);
       else if (record.kind === 'node') {
         this.nodes += 1;
         this.#countForeignKeys(record.fields);
         this.#addEntity(keyWithoutSpaces(record.name));
-      } else this.#options.onUnread(record);
+      } else unread.add(record);
     }
   }
 
   #countForeignKeys({ columns, values }: Fields): void {
-    const { foreignKeys } = this.#options;
+    const { foreignKeys } = this.#kinds;
     if (foreignKeys.size === 0) return;
     for (const [nth, column] of columns.entries())
       if (column !== null && foreignKeys.has(column.form.name) && column.valueOf(values[nth], noHabits) !== undefined)
@@ -84,15 +67,16 @@ export class GraphSurvey {
 
   #addEdge(edge: PlainEdge): void {
     const [from, to] = [keyWithoutSpaces(edge.from), keyWithoutSpaces(edge.to)];
-    if (from === to && this.#options.isOneType) {
+    if (from === to && this.#kinds.from === this.#kinds.to) {
       this.loops += 1;
       this.#addEntity(from);
       return;
     }
     const number = this.#edgeRecords;
     this.#edgeRecords += 1;
-    // Whether the first line is an edge becomes clear only at the end.
-    if (number === 0 && this.#options.mayBeginWithCounts && edge.fields === null) this.#first = edge;
+    // Without a header, the first line may hold the numbers of people and edges. That becomes clear only at the end.
+    if (number === 0 && this.#graph.header === null && this.#graph.holds === 'edges' && edge.fields === null)
+      this.#first = edge;
     else {
       this.#highest = Math.max(this.#highest, numberOf(edge.from), numberOf(edge.to));
       this.#count(from, to, number);
@@ -101,11 +85,10 @@ export class GraphSurvey {
 
   /** `from` and `to`: the keys of both ends. */
   #count(from: string, to: string, number: number): void {
-    const { isSymmetric, isOneType } = this.#options;
-    const end = isOneType ? to : `${to}\n`;
+    const end = this.#kinds.from === this.#kinds.to ? to : `${to}\n`;
     this.#addEntity(from);
     this.#addEntity(end);
-    this.#edges.add(isSymmetric && from > to ? `${end}\n${from}` : `${from}\n${end}`, number);
+    this.#edges.add(this.#kinds.isSymmetric && from > to ? `${end}\n${from}` : `${from}\n${end}`, number);
   }
 
   #addEntity(key: string): void {
@@ -135,7 +118,7 @@ export class GraphSurvey {
   }
 
   isLoop({ from, to }: Pick<EdgeRecord, 'from' | 'to'>): boolean {
-    return this.#options.isOneType && keyWithoutSpaces(from) === keyWithoutSpaces(to);
+    return this.#kinds.from === this.#kinds.to && keyWithoutSpaces(from) === keyWithoutSpaces(to);
   }
 
   [Symbol.dispose](): void {

@@ -1,29 +1,29 @@
-import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
-import type { AssociationRecord, SentGraph, EntityRecord, SentRecord } from './import-records.ts';
+import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
 import { askForDeclared } from '#server/import-export/seed/declared-entities.ts';
-import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
-import type { BatchAnswer, BatchTarget, LineBatch, LineOperation } from './send-lines.ts';
 import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
-import { anyRead, type ImportKinds } from './declared-types.ts';
+import { anyRead } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
 import type { EdgeImportOptions, ImportSource } from './import-source.ts';
-import type { WrittenLines } from './written-lines.ts';
+import type { ImportProgress } from './import-progress.ts';
 
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
 const batchesInFlight = 4;
-
-export type ImportTarget = Awaited<ReturnType<typeof openTarget>> & BatchTarget;
+/** A request body may have 4 MiB, and an entity 16 KiB. */
+const bytesPerBatch = 1024 * 1024;
+export const operationsPerBatchMax = 1_000;
 
 export interface GraphImport {
   readonly source: ImportSource;
   readonly options: EdgeImportOptions;
-  readonly target: ImportTarget;
+  readonly target: Awaited<ReturnType<typeof openTarget>>;
   readonly notes: DiskMap;
-  readonly written: WrittenLines;
-  /** The types that the command names. Null for an export or a seed, which names its types itself. */
-  readonly kinds: ImportKinds | null;
+}
+
+/** An import whose file is checked. */
+export interface Sending extends GraphImport {
+  readonly progress: ImportProgress;
 }
 
 interface Begun {
@@ -49,23 +49,21 @@ export async function openTarget(urls: readonly string[]) {
     client.connection.see(first.connection.seen);
     return client;
   };
-  const options = await askForBatchOptions(first);
+  const { batch } = await first.query<{ batch: { inputFields: readonly { name: string }[] } }>(
+    'query BatchOptions { batch: __type(name: "BatchInput") { inputFields { name } } }',
+  );
+  // Only if the app has functions can a batch skip them.
+  const hasFunctions = batch.inputFields.some(({ name }) => name === 'skipFunctions');
   return {
     cluster: cluster.id,
     /** Everything that was acknowledged before the import began is in a commit up to this one. */
     startIndex: first.connection.seen,
-    ...options,
+    hasFunctions,
     /** Only the triggers of an app make them necessary. */
-    marks: options.functions && (await askForMarks(first)),
+    marks: hasFunctions ? await askForMarks(first) : undefined,
     declared,
     clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, nth) => clientOf(nth + 1))] as const,
   };
-}
-
-/** The same operations have the same key: sent again, they take no effect. */
-export function keyOfContent(lines: readonly LineOperation[]): string {
-  const operations = lines.map(({ operation }) => operation);
-  return `import:${createHash('sha256').update(JSON.stringify(operations)).digest('base64url')}`;
 }
 
 /** Records that are written in one commit. */
@@ -93,14 +91,14 @@ export function sizeOf(group: Group) {
 }
 
 /** The groups in batches that a node takes: of so many operations and bytes at most. */
-export function* inBatches(groups: Iterable<Group>, target: BatchTarget): Generator<readonly Group[]> {
+export function* inBatches(groups: Iterable<Group>, operationsMax: number): Generator<readonly Group[]> {
   let batch: Group[] = [];
   let [count, bytes] = [0, 0];
   for (const group of groups) {
     const { operations, content } = sizeOf(group);
     // A character has up to three bytes.
     const size = JSON.stringify(content).length * 3;
-    if (count > 0 && (count + operations > operationsPerBatch(target) || bytes + size > bytesPerBatch)) {
+    if (count > 0 && (count + operations > operationsMax || bytes + size > bytesPerBatch)) {
       yield batch;
       [batch, count, bytes] = [[], 0, 0];
     }
@@ -109,40 +107,6 @@ export function* inBatches(groups: Iterable<Group>, target: BatchTarget): Genera
     bytes += size;
   }
   if (count > 0) yield batch;
-}
-
-export type EntityKeys = Pick<EntityWriter, 'keyOf' | 'keysOfEnds'>;
-
-/** What the sender must know of a format: which entities its names stand for, and how it writes them. */
-export abstract class EntityWriter {
-  /** A string that only this entity of the file has. */
-  keyOf({ name }: EntityRecord): string {
-    return name;
-  }
-
-  keysOfEnds({ from, to }: AssociationRecord): Readonly<Record<'from' | 'to', string>> {
-    return { from, to };
-  }
-
-  /** The entities to write before the associations among these records. */
-  entitiesIn(records: readonly SentRecord[]): readonly EntityRecord[] {
-    return records.filter((record) => record.kind === 'node');
-  }
-
-  /** Whether this import wrote it before an interruption, and must not write it again. */
-  isWritten(_entity: EntityRecord): boolean {
-    return false;
-  }
-
-  /** Yields the entities that have to wait for all other records. */
-  async *lastEntities(_graph: SentGraph): AsyncGenerator<readonly EntityRecord[]> {}
-
-  /** The ids of the existing entities that these records hold or name, by their keys. `latest`: a client that reads what others have just created. */
-  abstract find(records: readonly SentRecord[], latest?: Client): Promise<ReadonlyMap<string, string>>;
-  /** Creates the entity, or changes the one with this id. Null: there is nothing to change. */
-  abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
-  /** Sends a batch, and notes the ids of its new entities. Throws BatchRefused. */
-  abstract commit(batch: LineBatch, client: Client): Promise<BatchAnswer>;
 }
 
 /** Runs `work` over the batches, one at a time for each client. After a failure no batch is begun, and those in flight end before it is thrown. */

@@ -53,57 +53,26 @@ export interface DryRun {
   readonly unread: readonly string[];
 }
 
-/** What the file of an export has. */
-export interface ExportContent {
-  /** The cluster that wrote it. */
-  readonly cluster: string;
-  /** The digest of its schema. Undefined if that is not known. */
-  readonly schema?: string | undefined;
-  /** The association types of which it says that its schema has not declared them. */
-  readonly undeclared?: readonly unknown[];
-  readonly entityTypes: ReadonlySet<string>;
-  /** With the first line of each. */
-  readonly associationTypes: ReadonlyMap<string, number>;
-}
-
 /** What the sender gets of a file. */
 export interface SentGraph {
-  readonly found: Pick<DryRun, 'associations'>;
-  readonly isSeed?: true;
-  /** What the export holds. Null if another program wrote the file. */
-  readonly ofExport: ExportContent | null;
-  /** The fields of the associations that columns of entities hold. */
-  readonly foreignKeys: readonly string[];
-  /** Whether the file says when entities were created. */
-  readonly hasCreatedAt: boolean;
-  /** The line that names the columns. */
-  readonly header: string | null;
-  /** The title of the column with this property, if the file calls it differently. */
-  readonly columnTitle?: (property: string) => string | undefined;
-  /** What a progress bar shows, and how many records will be sent. */
-  readonly progress: { readonly stage: string; readonly total: number };
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
-  /** Reads the pictures and files that have their own lines in an export. */
-  readonly separateFiles?: () => AsyncIterable<FileLine>;
+  /** All its entities are new. */
+  readonly isExport?: true;
+  readonly hasForeignKeys?: boolean;
+  /** The line that names the columns. */
+  readonly header?: string | null;
+  /** What a progress bar shows, and how many records will be sent. */
+  readonly bar?: { readonly stage: string; readonly total: number };
 }
 
 export interface CheckedGraph extends SentGraph {
   readonly found: DryRun;
+  /** Whether the file says when entities were created. */
+  readonly hasCreatedAt: boolean;
+  /** The types of its edges, with the first line of each. */
+  readonly associationTypes: ReadonlyMap<string, number>;
 }
-
-/** A line of an export. `data` is in base64. The parts of a file are in a row, and count from 0. */
-export type FileLine = { readonly address: string } & (
-  | { readonly kind: 'picture'; readonly data: string }
-  | {
-      readonly kind: 'file';
-      readonly name: string;
-      readonly type: string;
-      readonly part: number;
-      readonly data: string;
-    }
-  | { readonly kind: 'taken-down' }
-);
 
 const unreadShown = 10;
 

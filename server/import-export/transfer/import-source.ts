@@ -43,7 +43,10 @@ export async function openSource(file: string, temporary: DisposableStack) {
   const { path, isCopy, remove } = await asFile(file);
   temporary.defer(remove);
   try {
-    const { digest, bytes } = await digestOf(path);
+    const { size: bytes } = await stat(path);
+    const hash = createHash('sha256');
+    await pipeline(createReadStream(path, { highWaterMark: 2 ** 20 }), hash);
+    const digest = hash.digest('base64url');
     const isBeside = !isCopy && (await isWritable(dirname(path)));
     const folder = isBeside ? dirname(path) : await ownFolder();
     const beside = isBeside ? file : join(folder, digest);
@@ -93,16 +96,6 @@ function removeIfEmpty(folder: string): void {
   } catch {
     // It holds the notes of an unfinished import.
   }
-}
-
-async function digestOf(path: string): Promise<{ readonly digest: string; readonly bytes: number }> {
-  const hash = createHash('sha256');
-  let bytes = 0;
-  for await (const piece of createReadStream(path, { highWaterMark: 2 ** 20 })) {
-    hash.update(piece as Uint8Array);
-    bytes += (piece as Uint8Array).length;
-  }
-  return { digest: hash.digest('base64url'), bytes };
 }
 
 function isWritable(folder: string): Promise<boolean> {
@@ -157,11 +150,15 @@ export function openNotes(file: string): DiskMap {
   }
 }
 
-/** An error in the content of a file as one for the user. */
-export function inFile(file: string, error: unknown): unknown {
-  if (error instanceof TextFileError) return new UsageError(`${error.message}. Nothing was imported.`);
-  if (!(error instanceof FormatError)) return error;
-  return new UsageError(
-    `${file}${error.line === null ? '' : `, line ${error.line}`}: ${error.message}. Nothing was imported.`,
-  );
+/** Awaits a reading of the file. An error in its content becomes one for the user. */
+export function refusing<Read>(
+  { file }: Pick<ImportOptions, 'file'>,
+  reading: Promise<Read>,
+  outcome = 'Nothing was imported.',
+): Promise<Read> {
+  return reading.catch((error: unknown) => {
+    if (error instanceof TextFileError) throw new UsageError(`${error.message}. ${outcome}`);
+    if (!(error instanceof FormatError)) throw error;
+    throw new UsageError(`${file}${error.line === null ? '' : `, line ${error.line}`}: ${error.message}. ${outcome}`);
+  });
 }

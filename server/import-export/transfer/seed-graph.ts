@@ -1,28 +1,27 @@
 /** Turns a seed into records, which the sender of all imports writes. */
 import { createReadStream } from 'node:fs';
-import { UsageError } from '#server/config/usage-error.ts';
 import { globalIdOrNull } from '#server/graph/opaque-text.ts';
-import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { stringOrJson } from '#server/import-export/formats/json-values.ts';
 import { parseLocatedJson } from '#server/import-export/seed/located-json.ts';
-import { SeedReader } from '#server/import-export/seed/seed-entities.ts';
-import { SeedError } from '#server/import-export/seed/seed-forms.ts';
-import { seedTypesOf, type SeedEntity, type SeedLink } from '#server/import-export/seed/seed-types.ts';
+import { readSeed } from '#server/import-export/seed/seed-entities.ts';
+import { FormatError } from '#server/import-export/formats/format-error.ts';
+import type { SeedEntity, SeedLink, Values } from '#server/import-export/seed/seed-types.ts';
 import { readUnpackedText } from '#server/import-export/text/text-lines.ts';
 import { inDependencyOrder } from '#server/modules/undelete/dependency-order.ts';
-import { checksOfAssociations, checksOfEntities, refusedValue } from './declared-values.ts';
+import { checksOf, type ValueChecks, refusedValue } from './declared-values.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyOfRecord, SeededEntities } from './entity-writers.ts';
+import { SeededEntities } from './entity-writers.ts';
 import { findPresent, uniqueOf, withoutGone } from './find/present-entities.ts';
 import { GroupTooLarge } from './groups/order-groups.ts';
 import { WrittenTooEarly } from './groups/send-groups.ts';
 import { entriesPerGroup } from './groups/staged-graph.ts';
-import { openTarget, type GraphImport } from './import-batches.ts';
+import { openTarget, type Sending } from './import-batches.ts';
 import type { AssociationRecord, EntityRecord, SentGraph } from './import-records.ts';
-import { openSource, type ImportOptions, type ImportSource } from './import-source.ts';
+import { openSource, refusing, type ImportOptions, type ImportSource } from './import-source.ts';
 import { sendSeedFiles } from './seed-files.ts';
 import { GraphSender } from './send-graph.ts';
-import { WrittenLines } from './written-lines.ts';
+import { hidingPathsOfSeed } from './groups/hiding-paths.ts';
+import { ImportProgress } from './import-progress.ts';
 
 export interface SeedOptions extends Pick<ImportOptions, 'file' | 'urls' | 'allowExposure'> {
   /** The type of the entities in a plain list. */
@@ -50,11 +49,7 @@ type Found = Awaited<ReturnType<typeof findPresent>>;
 export async function seedGraph(options: SeedOptions): Promise<SeedSummary> {
   using temporary = new DisposableStack();
   const source = await openSource(options.file, temporary);
-  try {
-    return await writeSeed(source, options);
-  } catch (error) {
-    throw error instanceof SeedError ? new UsageError(error.message) : error;
-  }
+  return await refusing(options, writeSeed(source, options), 'Nothing was written.');
 }
 
 async function writeSeed(source: ImportSource, options: SeedOptions): Promise<SeedSummary> {
@@ -62,36 +57,24 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
   const json = parseLocatedJson(file, await readUnpackedText(file, createReadStream(source.path)));
   const target = await openTarget(urls);
   const [client] = target.clients;
-  const { maySetCreatedAt, entityTypes } = target.declared;
-  const {
-    entities: all,
-    leftOut,
-    doubts,
-  } = new SeedReader({ ...json, file, type, maySetCreatedAt, types: seedTypesOf(entityTypes) });
-  checkValues(file, all, entityTypes);
+  const { maySetCreatedAt, entityTypes: types } = target.declared;
+  const { entities: all, leftOut, doubts } = readSeed({ ...json, file, type, maySetCreatedAt, types });
+  checkValues(all);
   const entities = inOrder(await withoutGone(client, all));
   if (entities.length < all.length) leftOut.set('$existing', all.length - entities.length);
   const found = await findPresent(client, entities, target.marks);
   const missing = entities.find((entity) => entity.isMentioned && !found.present.has(entity));
   if (missing !== undefined) {
     const name = stringOrJson(missing.properties.get(uniqueOf(missing) ?? ''));
-    throw new SeedError(
-      `${file}, line ${missing.line}: neither the file nor the graph has a ${missing.type.type} ${name}. Nothing was written.`,
-    );
+    throw new FormatError(`neither the file nor the graph has a ${missing.type.type} ${name}`, missing.line);
   }
-  let commitIndex = target.startIndex;
+  // A second run finds what the first has written, so the progress is not kept.
+  using notes = new DiskMap('');
+  const of = { source, options: { ...options, onProgress: () => {} }, target, notes };
+  const progress = new ImportProgress(of);
   if (options.dryRun !== true) {
-    await sendSeedFiles(client, { file, value: json.value });
-    const written = new WrittenLines();
-    commitIndex = await send(seedRecords(entities, found), {
-      source,
-      options: { ...options, onProgress: () => {} },
-      target,
-      kinds: null,
-      written,
-    }).catch((error: unknown) => {
-      throw written.reportIn(error);
-    });
+    await sendSeedFiles(client, file, json.value);
+    await send(seedRecords(entities, found), { ...of, progress }).catch((error: unknown) => progress.fail(error));
   }
   return {
     created: entities.length - found.present.size,
@@ -99,45 +82,37 @@ async function writeSeed(source: ImportSource, options: SeedOptions): Promise<Se
     leftOut: [...leftOut.keys()],
     timesLeftOut: [...leftOut.values()],
     doubts,
-    commitIndex: String(commitIndex),
+    commitIndex: String(progress.commitIndex),
   };
 }
 
-/** Throws SeedError for a value that the nodes would refuse, as far as their declarations show it. */
-function checkValues(file: string, entities: readonly SeedEntity[], types: readonly DeclaredType[]): void {
-  const refuse = (line: number, cause: string | undefined): void => {
-    if (cause !== undefined) throw new SeedError(`${file}, line ${line}: ${cause}. Nothing was written.`);
+/** Throws FormatError for a value that the nodes would refuse, as far as their declarations show it. */
+function checkValues(entities: readonly SeedEntity[]): void {
+  const known = new Map<Parameters<typeof checksOf>[0], ValueChecks>();
+  const check = (owner: Parameters<typeof checksOf>[0], values: Values, line: number): void => {
+    const refused = refusedValue(known.getOrInsertComputed(owner, checksOf), values);
+    if (refused !== null) throw new FormatError(refused.cause, line);
   };
-  const ofEntities = new Map(types.map((each) => [each.type, checksOfEntities(each)]));
-  const associations = types.flatMap((each) => each.associations);
-  const ofLinks = new Map(associations.map(({ type, properties }) => [type, checksOfAssociations(properties)]));
   for (const { type, line, isMentioned, existing, properties, further, links } of entities) {
     if (existing !== undefined && globalIdOrNull(existing.id) === null)
-      refuse(line, `$existing: ${JSON.stringify(existing.id)} is no id that a cluster has given`);
-    const checks = ofEntities.get(type.type);
-    if (checks && !isMentioned) refuse(line, refusedValue(checks, [...properties, ...further])?.cause);
-    for (const link of links) {
-      const checksOfLink = ofLinks.get(link.association.type);
-      if (checksOfLink) refuse(link.line, refusedValue(checksOfLink, link.properties)?.cause);
-    }
+      throw new FormatError(`$existing: ${JSON.stringify(existing.id)} is no id that a cluster has given`, line);
+    if (!isMentioned) for (const values of [properties, further]) check(type, values, line);
+    for (const link of links) check(link.association, link.properties, link.line);
   }
 }
 
 /**
- * Returns the index of the last commit. A trigger may refuse a company whose admins stand further below. Then the rest is sent in another order,
+ * A trigger may refuse a company whose admins stand further below. Then the rest is sent in another order,
  * in which each company waits for its admins. This is not tried first, because it changes the order of the people.
  */
-async function send(records: SeedRecords, of: Omit<GraphImport, 'notes'>): Promise<number> {
-  const state = { ids: records.ids, written: new Set<string>() };
+async function send(records: SeedRecords, of: Sending): Promise<void> {
+  const writer = new SeededEntities(of);
+  for (const [name, id] of records.ids) writer.ids.set(name, id);
+  const sender = new GraphSender(writer, await hidingPathsOfSeed(of, records.associations.length));
   const waitingTypes = new Set<string>();
   for (let refusal: unknown; ;) {
-    // A second run finds what the first has written, so the progress is not kept.
-    using notes = new DiskMap('');
     try {
-      const graph = unwrittenGraph(records, state.written, waitingTypes);
-      const sender = new GraphSender(graph, { ...of, notes }, (sending) => new SeededEntities(sending, state));
-      await sender.send();
-      return sender.commitIndex;
+      return await sender.send(unwrittenGraph(records, writer, waitingTypes));
     } catch (error) {
       if (!(error instanceof WrittenTooEarly)) throw error instanceof GroupTooLarge ? (refusal ?? error) : error;
       refusal = error.cause;
@@ -148,12 +123,8 @@ async function send(records: SeedRecords, of: Omit<GraphImport, 'notes'>): Promi
 }
 
 /** What is still to be written. A new entity of the `waitingTypes` comes with the first associations of each of its fields. */
-function unwrittenGraph(
-  records: SeedRecords,
-  written: ReadonlySet<string>,
-  waitingTypes: ReadonlySet<string>,
-): SentGraph {
-  const open = records.associations.filter((edge) => !written.has(keyOfRecord(edge)));
+function unwrittenGraph(records: SeedRecords, writer: SeededEntities, waitingTypes: ReadonlySet<string>): SentGraph {
+  const open = records.associations.filter((edge) => !writer.isCommitted(edge));
   const ends = open.flatMap((edge) => [
     { edge, name: edge.from, other: edge.to, field: `${edge.type} from` },
     { edge, name: edge.to, other: edge.from, field: `${edge.type} to` },
@@ -162,23 +133,17 @@ function unwrittenGraph(
   const needed = new Set<AssociationRecord>();
   const rows = records.rows.map((row): EntityRecord => {
     const own = byName.get(row.name) ?? [];
-    const isWaiting = waitingTypes.has(row.type) && !records.ids.has(row.name);
+    const isWaiting = waitingTypes.has(row.type) && !writer.ids.has(row.name);
     const fields = Map.groupBy(isWaiting ? own : [], ({ field }) => field);
     const first = [...fields.values()].flatMap((some) => some.slice(0, entriesPerGroup));
     for (const { edge } of first) needed.add(edge);
-    const properties = written.has(keyOfRecord(row)) ? null : row.properties;
+    const properties = writer.isCommitted(row) ? null : row.properties;
     return { ...row, properties, associationCount: own.length, waitsFor: first.map(({ other }) => other) };
   });
   const associations = open.map((edge) => (needed.has(edge) ? { ...edge, isEntry: false } : edge));
   return {
-    isSeed: true,
-    found: { associations: associations.length },
-    ofExport: null,
-    foreignKeys: [...new Set(associations.flatMap(({ foreignKey }) => foreignKey?.field ?? []))],
-    hasCreatedAt: rows.some(({ createdAt }) => createdAt !== undefined),
-    header: null,
-    progress: { stage: 'entities and associations', total: rows.length + associations.length },
-    records: async function* () {
+    hasForeignKeys: associations.some(({ foreignKey }) => foreignKey),
+    async *records() {
       yield* [rows, associations];
     },
   };
@@ -212,28 +177,14 @@ function seedRecords(entities: readonly SeedEntity[], found: Found) {
       const properties = link.properties.size === 0 ? null : Object.fromEntries(link.properties);
       const time = timeOfLink(from, link, found) ?? null;
       const role = isList ? { isEntry: true } : { foreignKey: { field, isRequired } };
-      return {
-        kind: 'edge',
-        line: from.line,
-        from: nameOf(from),
-        type,
-        to: nameOf(link.to),
-        time,
-        properties,
-        ...role,
-      };
+      const ends = { from: nameOf(from), to: nameOf(link.to) };
+      return { kind: 'edge', line: from.line, ...ends, type, time, properties, ...role };
     }),
   );
   const rows = entities.map((entity): EntityRecord => {
     const { type, line, createdAt } = entity;
-    return {
-      kind: 'node',
-      line,
-      type: type.type,
-      name: nameOf(entity),
-      createdAt,
-      properties: propertiesOf(entity, found),
-    };
+    const properties = propertiesOf(entity, found);
+    return { kind: 'node', line, type: type.type, name: nameOf(entity), createdAt, properties };
   });
   return { rows, associations, ids: new Map([...found.present].map(([entity, { id }]) => [nameOf(entity), id])) };
 }

@@ -1,7 +1,8 @@
 import type { Client } from '#server/client/client.ts';
 import { filePathsIn, sendPartsAgain, sendPictureAgain, takeDownAgain } from '#server/modules/files/exported-files.ts';
 import type { RescuedFiles } from '#server/modules/files/rescued-files.ts';
-import type { EntityRecord, FileLine } from './import-records.ts';
+import type { FileLine } from './graph-file.ts';
+import type { EntityRecord } from './import-records.ts';
 
 /** Sends the pictures in the lines of these entities, and keeps all their paths. Sent again, they take no effect. */
 export async function sendInlineFiles(

@@ -7,13 +7,13 @@ import type { Client } from '#server/client/client.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
 import { chunks, lookUpsPerRequest } from './look-up.ts';
 import { endsOfRow } from './row-marks.ts';
-import { seedTypesOf, type SeedType } from '#server/import-export/seed/seed-types.ts';
-import type { DeclaredType } from '#server/import-export/seed/declared-entities.ts';
-import { identitiesOf, looks, singlesOf, storedEntities } from './stored-entities.ts';
+import { singlesOf, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import { identitiesOf, looks, storedEntities } from './stored-entities.ts';
 import type { EntityValues, StoredEntity } from './stored-entities.ts';
 import type { ImportKinds, NamedKind } from '../declared-types.ts';
 import { DiskMap } from '../disk-map.ts';
 import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
+import type { ForeignGraph } from '../foreign-graph.ts';
 import type { CheckedGraph, EntityRecord } from '../import-records.ts';
 
 interface Finding {
@@ -24,17 +24,17 @@ interface Finding {
 }
 
 export async function findKeyless(
-  graph: CheckedGraph,
+  graph: ForeignGraph,
   types: readonly DeclaredType[],
   finding: Finding,
 ): Promise<void> {
   const { client, kinds, known } = finding;
-  const named = [kinds.from, kinds.to, ...graph.foreignKeys.flatMap((field) => kinds.foreignKeys.get(field)?.to ?? [])];
+  const named = [kinds.from, kinds.to, ...graph.foreignKeys.map(({ to }) => to)];
   const keyless = new Map(named.filter(({ isKeyless }) => isKeyless).map((kind) => [kind.type, kind]));
   if (keyless.size === 0) return;
   using temporary = new DisposableStack();
   let candidates: Candidates | undefined;
-  for (const type of seedTypesOf(types).values()) {
+  for (const type of types) {
     const kind = keyless.get(type.type);
     if (kind === undefined) continue;
     for await (const page of storedEntities(client, type, known.marks))
@@ -98,10 +98,10 @@ async function* timedRowsFirst(graph: CheckedGraph): AsyncGenerator<readonly Ent
 
 /** The stored entities of the file's type. */
 class Candidates {
-  readonly #type: SeedType;
+  readonly #type: DeclaredType;
   readonly #ids = new DiskMap('');
 
-  constructor(type: SeedType) {
+  constructor(type: DeclaredType) {
     this.#type = type;
   }
 

@@ -12,6 +12,7 @@ export interface UniqueValue {
 
 export const lookUpsPerRequest = 500;
 export const listsPerRequest = 50;
+const idsPerRequest = 200;
 
 /** For each value, the id of the entity that has it, or null. `isLatest`: the read sees what others have just created. */
 export async function lookUp(
@@ -30,6 +31,15 @@ export async function lookUp(
     ids.push(...some.map((_, nth) => answers[`h${nth}`]?.id ?? null));
   }
   return ids;
+}
+
+/** For each id, the time and the version of its entity. Null if the graph does not show it. */
+export async function readEntities(client: Client, all: readonly string[]) {
+  const found: (Readonly<Record<'createdAt' | 'version', string>> | null)[] = [];
+  const document = 'query Existing($ids: [ID!]!) { nodes(ids: $ids) { ... on Entity { createdAt version } } }';
+  for (const ids of chunks(all, idsPerRequest))
+    found.push(...(await client.query<{ readonly nodes: typeof found }>(document, { ids })).nodes);
+  return found;
 }
 
 /** Fills the gaps in the `ids` of a look-up with the entities whose triggers have changed these values. */
@@ -83,12 +93,14 @@ export function chunks<Item>(items: readonly Item[], size: number): readonly (re
   return Array.from({ length: Math.ceil(items.length / size) }, (_, nth) => items.slice(nth * size, (nth + 1) * size));
 }
 
-/** Joins what a reader yields into lists of about the size of one request. */
-export async function* inRequests<Item>(items: AsyncIterable<readonly Item[]>): AsyncGenerator<readonly Item[]> {
+/** Makes items of the records that a reader yields, and joins them into lists of the size of one request. */
+export async function* inRequests<Read, Item>(
+  records: AsyncIterable<readonly Read[]>,
+  itemsOf: (record: Read) => readonly Item[],
+): AsyncGenerator<readonly Item[]> {
   const joined: Item[] = [];
-  for await (const some of items) {
-    for (const item of some) if (joined.push(item) === lookUpsPerRequest) yield joined.splice(0);
-  }
+  for await (const some of records)
+    for (const item of some.flatMap(itemsOf)) if (joined.push(item) === lookUpsPerRequest) yield joined.splice(0);
   if (joined.length > 0) yield joined;
 }
 

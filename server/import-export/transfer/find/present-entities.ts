@@ -2,11 +2,12 @@
 import type { Client } from '#server/client/client.ts';
 import { stringOrJson } from '#server/import-export/formats/json-values.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
-import { SeedError } from '#server/import-export/seed/seed-forms.ts';
-import type { SeedEntity, SeedType } from '#server/import-export/seed/seed-types.ts';
-import { chunks, lookUp, orTidied, readLists } from './look-up.ts';
+import { FormatError } from '#server/import-export/formats/format-error.ts';
+import { singlesOf, uniqueNamesOf, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
+import type { SeedEntity } from '#server/import-export/seed/seed-types.ts';
+import { lookUp, orTidied, readEntities, readLists } from './look-up.ts';
 import { endsOfRow, markOfValues, type RowMarks } from './row-marks.ts';
-import { identitiesOf, looks, singlesOf, storedEntities, type StoredEntity } from './stored-entities.ts';
+import { identitiesOf, looks, storedEntities, type StoredEntity } from './stored-entities.ts';
 
 /** The entity of the graph that one of the file stands for. */
 export interface PresentEntity {
@@ -15,7 +16,6 @@ export interface PresentEntity {
   readonly isIdentified?: true;
 }
 
-const existingPerRequest = 200;
 /** How many entities without a key may have the values of the seed. They are in memory. */
 const candidatesMax = 200_000;
 /** So much of a list tells equal entities apart. */
@@ -44,25 +44,19 @@ export async function findPresent(client: Client, entities: readonly SeedEntity[
 
 /** Leaves out the entities with `$existing` that the graph does not have, and removes the links to them. */
 export async function withoutGone(client: Client, entities: readonly SeedEntity[]): Promise<readonly SeedEntity[]> {
-  const gone = new Set<SeedEntity>();
-  for (const some of chunks(
-    entities.filter(({ existing }) => existing),
-    existingPerRequest,
-  )) {
-    const { nodes } = await client.query<{ readonly nodes: readonly ({ readonly createdAt?: string } | null)[] }>(
-      'query Existing($ids: [ID!]!) { nodes(ids: $ids) { ... on Entity { createdAt } } }',
-      { ids: some.map(({ existing }) => existing?.id) },
-    );
-    for (const [nth, entity] of some.entries())
-      if (nodes[nth]?.createdAt !== entity.existing?.createdAt) gone.add(entity);
-  }
+  const named = entities.filter(({ existing }) => existing);
+  const stored = await readEntities(
+    client,
+    named.map(({ existing }) => existing?.id ?? ''),
+  );
+  const gone = new Set(named.filter(({ existing }, nth) => stored[nth]?.createdAt !== existing?.createdAt));
   for (const entity of entities) entity.links = entity.links.filter(({ to }) => !gone.has(to));
   return entities.filter((entity) => !gone.has(entity));
 }
 
 /** A unique property that has a value. Null: there is none. */
 export function uniqueOf({ type, properties }: SeedEntity): string | null {
-  return type.unique.find((name) => (properties.get(name) ?? null) !== null) ?? null;
+  return uniqueNamesOf(type).find((name) => (properties.get(name) ?? null) !== null) ?? null;
 }
 
 function uniqueValueOf(entity: SeedEntity) {
@@ -90,7 +84,7 @@ class KeylessFinder {
   readonly #present: Map<SeedEntity, PresentEntity>;
   /** For each entity of the file, its associations by type, whichever end the file states them at. */
   readonly #ends = new Map<SeedEntity, Map<string, SeedEntity[]>>();
-  /** The entities of the graph that have the values of one in the file and are not taken yet, by these values, oldest first. */
+  /** The entities of the graph that have the values of one in the file, by these values, oldest first. */
   readonly #candidates = new Map<string, Candidate[]>();
   /** The values of the candidates, by id. */
   readonly #looksById = new Map<string, string>();
@@ -99,8 +93,8 @@ class KeylessFinder {
   readonly #marks: RowMarks | undefined;
   /** The values of the file's entities, by their types and marks. */
   readonly #looksByMark = new Map<string, string>();
-  /** The ids of the entities that were found by a combination. */
-  readonly #combined = new Set<string>();
+  /** The ids of the entities that were found. Each stands for only one of the file. */
+  readonly #taken = new Set<string>();
 
   constructor(
     client: Client,
@@ -127,12 +121,8 @@ class KeylessFinder {
   markOf(entity: SeedEntity, marks: RowMarks): string {
     const unique = uniqueOf(entity);
     if (unique !== null) return marks.ofKey(stringOrJson(entity.properties.get(unique)));
-    const singles = singlesOf(entity.type).filter(({ type }) => this.#ends.get(entity)?.has(type));
-    return markOfValues(
-      marks,
-      [...entity.properties, ...entity.further],
-      singles.map(({ field }) => field),
-    );
+    const fields = this.#singleEndsOf(entity).flatMap(([field, end]) => (end === undefined ? [] : field));
+    return markOfValues(marks, [...entity.properties, ...entity.further], fields);
   }
 
   /** Reads all entities of their types, and keeps those that have the values of one of them. */
@@ -148,7 +138,7 @@ class KeylessFinder {
     for (const candidates of this.#candidates.values()) candidates.reverse();
   }
 
-  #addCandidate({ properties, ...candidate }: StoredEntity, type: SeedType): void {
+  #addCandidate({ properties, ...candidate }: StoredEntity, type: DeclaredType): void {
     const { ends, mark } = candidate;
     const ofRow = this.#looksByMark.get(`${type.type} ${mark}`);
     const values = ofRow ?? looks(type, [...properties]);
@@ -157,9 +147,7 @@ class KeylessFinder {
     candidates.push(mark === null || ofRow === undefined ? candidate : { ...candidate, ends: endsOfRow(mark, ends) });
     this.#looksById.set(candidate.id, values);
     if (this.#looksById.size > candidatesMax)
-      throw new SeedError(
-        `More than ${candidatesMax} ${type.type} look like those of the file: give ${type.type} a key.`,
-      );
+      throw new FormatError(`more than ${candidatesMax} ${type.type} look like those of the file: give it a key`);
   }
 
   async find(level: readonly SeedEntity[]): Promise<void> {
@@ -171,16 +159,20 @@ class KeylessFinder {
     for (const entity of level) this.#settled.add(entity);
   }
 
+  /** The other end of each single association, by field. */
+  #singleEndsOf(entity: SeedEntity) {
+    return singlesOf(entity.type).map(({ field, type }) => [field, this.#ends.get(entity)?.get(type)?.[0]] as const);
+  }
+
   #identitiesOf(entity: SeedEntity): readonly string[] {
-    const ends = singlesOf(entity.type).map(({ field, type }) => {
-      const end = this.#ends.get(entity)?.get(type)?.[0];
-      return [field, (end && this.#present.get(end)?.id) ?? null] as const;
-    });
+    const ends = this.#singleEndsOf(entity).map(
+      ([field, end]) => [field, (end && this.#present.get(end)?.id) ?? null] as const,
+    );
     return identitiesOf(entity.type, { properties: entity.properties, ends: new Map(ends) });
   }
 
   /** If the file repeats a combination, only its first entity is found. The cluster then refuses the second. */
-  async #findByCombination(type: SeedType, entities: readonly SeedEntity[]): Promise<void> {
+  async #findByCombination(type: DeclaredType, entities: readonly SeedEntity[]): Promise<void> {
     const wanted = new Map(
       entities.toReversed().flatMap((entity) => this.#identitiesOf(entity).map((each) => [each, entity] as const)),
     );
@@ -189,62 +181,55 @@ class KeylessFinder {
         const [entity] = identitiesOf(type, stored).flatMap((each) => wanted.get(each) ?? []);
         if (entity === undefined) continue;
         this.#present.set(entity, { id: stored.id, isIdentified: true });
-        this.#combined.add(stored.id);
+        this.#taken.add(stored.id);
       }
   }
 
   /** Two equal entities of the file are two of the graph. */
   async #findByValues(level: readonly SeedEntity[]): Promise<void> {
-    const groups = [...Map.groupBy(level, looksOf)]
-      .flatMap(([values, alike]) => this.#withSameEnds(values, alike))
-      .flatMap(splitByTime);
+    // Entities with a `createdAt` match only the candidates of that time. They come first, since the others match any.
+    const sorted = level.toSorted((one, other) => Number(!one.createdAt) - Number(!other.createdAt));
+    const alike = Map.groupBy(sorted, (entity) => JSON.stringify(this.#comparisonOf(entity)));
+    const groups = [...alike.values()].flatMap((some) => this.#groupsOf(some));
     // Lists matter only where there is a choice.
-    const open = groups.filter(({ entities, candidates }) => candidates.length * entities.length > 1);
-    const lists = await this.#readLists(open);
-    const taken = new Set<PresentEntity>();
+    const lists = await this.#readLists(groups.filter((each) => each.candidates.length * each.entities.length > 1));
     for (const { entities, candidates } of groups) {
-      const free = candidates.filter((candidate) => !taken.has(candidate) && !this.#combined.has(candidate.id));
+      const free = candidates.filter(({ id }) => !this.#taken.has(id));
       const ofFile = entities.map((entity) => this.#neighboursOf(entity));
-      for (const [nth, index] of matchEqual(
-        ofFile,
-        free.map(({ id }) => lists.get(id) ?? []),
-      ).entries()) {
+      const ofGraph = free.map(({ id }) => lists.get(id) ?? []);
+      for (const [nth, index] of matchEqual(ofFile, ofGraph).entries()) {
         const [entity, found] = [entities[nth], free[index ?? -1]];
         if (entity === undefined || found === undefined) continue;
         this.#present.set(entity, found);
-        taken.add(found);
+        this.#taken.add(found.id);
       }
     }
-    for (const values of new Set(level.map(looksOf)))
-      this.#candidates.set(values, this.#candidates.get(values)?.filter((each) => !taken.has(each)) ?? []);
   }
 
-  /** Groups entities of the same values by their single associations, each group with the candidates that have the same ones. */
-  #withSameEnds(values: string, alike: readonly SeedEntity[]): readonly Group[] {
-    const singles = alike[0] === undefined ? [] : singlesOf(alike[0].type);
-    const endsIn = (entity: SeedEntity) => singles.map(({ type }) => this.#ends.get(entity)?.get(type)?.[0]);
-    // An end that has not been looked for yet, as in a circle, is compared by its values.
-    const areOpen = (entity: SeedEntity) => endsIn(entity).map((end) => end !== undefined && !this.#settled.has(end));
-    return [...Map.groupBy(alike, (entity) => areOpen(entity).join()).values()].flatMap((some) => {
-      const isOpen = some[0] === undefined ? [] : areOpen(some[0]);
-      const byEnds = Map.groupBy(this.#candidates.get(values) ?? [], ({ ends }) => {
-        const ids = singles.map(({ field }) => ends.get(field) ?? null);
-        return JSON.stringify(
-          ids.map((id, nth) => (id !== null && isOpen[nth] === true ? (this.#looksById.get(id) ?? id) : id)),
-        );
-      });
-      const endsKey = (entity: SeedEntity): string =>
-        JSON.stringify(
-          endsIn(entity).map((end, nth) => {
-            if (end === undefined) return null;
-            return isOpen[nth] === true ? looksOf(end) : (this.#present.get(end)?.id ?? 'a new one');
-          }),
-        );
-      return [...Map.groupBy(some, endsKey)].map(([key, entities]) => ({
-        entities,
-        candidates: byEnds.get(key) ?? [],
-      }));
+  /** `areOpen`: for each single association, whether its end has not been looked for yet, as in a circle. */
+  #comparisonOf(entity: SeedEntity) {
+    const areOpen = this.#singleEndsOf(entity).map(([, end]) => end !== undefined && !this.#settled.has(end));
+    return { values: looksOf(entity), hasTime: entity.createdAt !== undefined, areOpen };
+  }
+
+  /** Groups entities with the same comparison by their times and ends. An open end is compared by its values, any other by its id. */
+  #groupsOf(alike: readonly SeedEntity[]): readonly Group[] {
+    if (alike[0] === undefined) return [];
+    const { values, hasTime, areOpen } = this.#comparisonOf(alike[0]);
+    const singles = singlesOf(alike[0].type);
+    const free = this.#candidates.get(values)?.filter(({ id }) => !this.#taken.has(id)) ?? [];
+    const ofGraph = Map.groupBy(free, ({ createdAtMs, ends }) => {
+      const ids = singles.map(({ field }) => ends.get(field) ?? null);
+      const compared = ids.map((id, nth) => (id !== null && areOpen[nth] ? (this.#looksById.get(id) ?? id) : id));
+      return JSON.stringify([hasTime && createdAtMs, compared]);
     });
+    const ofFile = Map.groupBy(alike, (entity) => {
+      const compared = this.#singleEndsOf(entity).map(
+        ([, end], nth) => end && (areOpen[nth] ? looksOf(end) : (this.#present.get(end)?.id ?? 'a new one')),
+      );
+      return JSON.stringify([hasTime && Date.parse(entity.createdAt ?? ''), compared]);
+    });
+    return [...ofFile].map(([key, entities]) => ({ entities, candidates: ofGraph.get(key) ?? [] }));
   }
 
   /** An entity with a key is named by its id, any other by its values. */
@@ -267,21 +252,13 @@ class KeylessFinder {
   }
 }
 
-/** Entities of the file and of the graph that have the same values and the same single associations. */
+/** Entities of the file and of the graph that have the same values, times and single associations. */
 interface Group {
   readonly entities: readonly SeedEntity[];
   readonly candidates: readonly Candidate[];
 }
 
 type Candidate = Omit<StoredEntity, 'properties'>;
-
-/** Entities with a `createdAt` match only the candidates of that time. They come first, since the others match any. */
-function splitByTime({ entities, candidates }: Group): readonly Group[] {
-  const byTime = Map.groupBy(candidates, ({ createdAtMs }) => createdAtMs);
-  return [...Map.groupBy(entities, ({ createdAt }) => (createdAt === undefined ? null : Date.parse(createdAt)))]
-    .toSorted(([one], [other]) => Number(one === null) - Number(other === null))
-    .map(([time, some]) => ({ entities: some, candidates: time === null ? candidates : (byTime.get(time) ?? []) }));
-}
 
 const knownLooks = new WeakMap<SeedEntity, string>();
 

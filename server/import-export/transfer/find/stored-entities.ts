@@ -3,7 +3,7 @@ import { GraphError, type Client } from '#server/client/client.ts';
 import { isObject } from '#server/import-export/formats/json-values.ts';
 import { fittingPage, readLists } from './look-up.ts';
 import type { RowMarks } from './row-marks.ts';
-import type { SeedProperty, SeedType } from '#server/import-export/seed/seed-types.ts';
+import { singlesOf, uniqueNamesOf, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 
 export interface EntityValues {
   readonly properties: ReadonlyMap<string, unknown>;
@@ -32,7 +32,7 @@ const entitiesPerPage = 100;
 /** Yields pages, the newest entities first. Those that lack a required association are among them. */
 export async function* storedEntities(
   client: Client,
-  type: SeedType,
+  type: DeclaredType,
   marks?: RowMarks,
 ): AsyncGenerator<readonly StoredEntity[]> {
   for (let after: string | null = null, isLast = false; !isLast;) {
@@ -53,7 +53,7 @@ export async function* storedEntities(
   }
 }
 
-async function pageWithEnds(client: Client, type: SeedType, after: string | null): Promise<Page> {
+async function pageWithEnds(client: Client, type: DeclaredType, after: string | null): Promise<Page> {
   const read = async (ends: string): Promise<Page> => {
     const document = `query Alike($first: Int!, $after: String) { page: ${type.plural}(first: $first, after: $after) {
       nodes { id createdAt properties ${ends} } pageInfo { hasNextPage endCursor } } }`;
@@ -75,37 +75,36 @@ async function pageWithEnds(client: Client, type: SeedType, after: string | null
   return { nodes: found, pageInfo };
 }
 
-export function singlesOf({ associations }: SeedType) {
-  return [...associations.values()].filter(({ isList }) => !isList);
-}
-
 /** A string for each unique property and combination of which the entity has all values. No other entity has it. */
-export function identitiesOf(type: SeedType, { properties, ends }: EntityValues): readonly string[] {
+export function identitiesOf(type: DeclaredType, { properties, ends }: EntityValues): readonly string[] {
   const valueOf = (field: string): unknown => {
-    const property = type.properties.get(field);
+    const property = type.properties.find(({ name }) => name === field);
     if (property === undefined) return ends.get(field) ?? null;
-    const value = comparable(properties.get(field) ?? property.defaultValue, property);
+    const value = comparable(properties.get(field) ?? property.defaultValue, property.type);
     return typeof value === 'string' ? value.normalize('NFC') : value;
   };
-  return [...type.unique.map((name) => [name]), ...type.combinations].flatMap((fields) => {
+  return [...uniqueNamesOf(type).map((name) => [name]), ...type.combinations].flatMap((fields) => {
     const values = fields.map(valueOf);
     return values.includes(null) ? [] : JSON.stringify([fields, values]);
   });
 }
 
 /** Equal for entities with the same values, whichever order and form they have. A missing value is the default. */
-export function looks(type: SeedType, given: readonly (readonly [name: string, value: unknown])[]): string {
-  const defaults = [...type.properties.values()].map(({ name, defaultValue }) => [name, defaultValue] as const);
-  const values = new Map([...defaults, ...given].filter(([name, value]) => value !== null && !type.computed.has(name)));
-  const compared = [...values].map(([name, value]) => [name, comparable(value, type.properties.get(name))] as const);
+export function looks(type: DeclaredType, given: readonly (readonly [name: string, value: unknown])[]): string {
+  const declared = new Map(type.properties.map((each) => [each.name, each]));
+  const defaults = type.properties.map(({ name, defaultValue }) => [name, defaultValue] as const);
+  const values = new Map(
+    [...defaults, ...given].filter(([name, value]) => value !== null && !declared.get(name)?.isComputed),
+  );
+  const compared = [...values].map(([name, value]) => [name, comparable(value, declared.get(name)?.type)] as const);
   return JSON.stringify([type.type, ...compared.toSorted(([left], [right]) => (left < right ? -1 : 1))]);
 }
 
-function comparable(value: unknown, property: SeedProperty | undefined): unknown {
+function comparable(value: unknown, scalar?: string): unknown {
   if (value === null || value === undefined) return null;
-  if (Array.isArray(value)) return value.map((item) => comparable(item, property));
-  if (property?.kind === 'time' && typeof value === 'string') return Date.parse(value);
+  if (Array.isArray(value)) return value.map((item) => comparable(item, scalar));
+  if (scalar === 'DateTime' && typeof value === 'string') return Date.parse(value);
   if (!isObject(value)) return value;
   const members = Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1));
-  return members.map(([name, member]) => [name, comparable(member, undefined)]);
+  return members.map(([name, member]) => [name, comparable(member)]);
 }

@@ -5,7 +5,8 @@ import { askForNeededPaths } from '#server/modules/undelete/ask-for-paths.ts';
 import type { NeededPath, NeededPaths } from '#server/modules/undelete/needed-paths.ts';
 import { askForAssociationNames } from '../export-fit.ts';
 import type { GraphImport } from '../import-batches.ts';
-import type { SentGraph } from '../import-records.ts';
+import type { ImportKinds } from '../declared-types.ts';
+import type { CheckedGraph } from '../import-records.ts';
 
 /** The paths, and the stored names of the types that files may call otherwise. The notes of an import keep it as JSON. */
 interface PathsOfSchema extends NeededPaths {
@@ -20,36 +21,39 @@ export const adviceOnExposure = 'Nothing was imported: import with --allow-expos
 
 /**
  * The paths by which the import groups its records. Null if the file needs no groups. An interrupted import goes on as it began, since its progress
- * counts the records in their order.
+ * counts the records in their order. `kinds` is null for an export.
  */
-export async function hidingPathsOf(graph: SentGraph, of: GraphImport): Promise<HidingPaths | null> {
-  const { notes, options, kinds } = of;
+export async function hidingPathsOf(
+  graph: CheckedGraph,
+  of: GraphImport,
+  kinds: ImportKinds | null,
+): Promise<HidingPaths | null> {
+  const { notes, options } = of;
   // A row is left out together with a required association that is left out.
   const mayLoseRequired = options.skipErrors === true && kinds !== null && kinds.from.required.length > 0;
   if (notes.get('progress') === null) {
     const needsPaths = options.allowExposure !== true && graph.found.associations > 0;
-    const paths = needsPaths ? ((await askForPaths(of)) ?? assumedPaths(graph, of)) : noPaths;
+    const paths = needsPaths ? ((await askForPaths(of)) ?? assumedPaths(of, kinds)) : noPaths;
     const isOldestFirst = graph.hasCreatedAt && kinds?.setsCreatedAt === true;
     // After an interruption, a row without a key is recognised only if it was written with its foreign keys.
-    if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless || graph.isSeed)
+    if (needsPaths || isOldestFirst || mayLoseRequired || kinds?.from.isKeyless)
       notes.set('paths', JSON.stringify({ ...paths, isOldestFirst }));
   }
   const noted = notes.get('paths');
   if (noted === null) return null;
   const hiding = new HidingPaths(JSON.parse(noted) as PathsOfSchema);
-  const types = [...(graph.ofExport?.associationTypes.keys() ?? [kinds?.association ?? ''])];
-  return graph.isSeed ||
-    hiding.isOldestFirst ||
-    mayLoseRequired ||
-    graph.foreignKeys.length > 0 ||
-    types.some((type) => hiding.hides(type))
-    ? hiding
-    : null;
+  const needsGroups = hiding.isOldestFirst || mayLoseRequired || graph.hasForeignKeys;
+  return needsGroups || graph.associationTypes.keys().some((type) => hiding.hides(type)) ? hiding : null;
+}
+
+/** A seed always has groups, and never goes on from notes. */
+export async function hidingPathsOfSeed(of: GraphImport, associations: number): Promise<HidingPaths> {
+  return new HidingPaths((of.options.allowExposure || associations === 0 ? null : await askForPaths(of)) ?? noPaths);
 }
 
 /** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
-function assumedPaths({ isSeed }: SentGraph, { target, kinds }: GraphImport): PathsOfSchema {
-  if (isSeed || target.declared.entityTypes.every(({ mayReadAll }) => mayReadAll)) return noPaths;
+function assumedPaths({ target }: GraphImport, kinds: ImportKinds | null): PathsOfSchema {
+  if (target.declared.entityTypes.every(({ mayReadAll }) => mayReadAll)) return noPaths;
   if (kinds === null)
     throw new UsageError(
       `Only operators can import an export so that the rules hold all the time. ${adviceOnExposure}`,

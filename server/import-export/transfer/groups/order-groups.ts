@@ -3,10 +3,10 @@
  * Each association on such a path comes with the later of its ends. So an export does not wait for denied people: they cannot read before they exist.
  */
 import { UsageError } from '#server/config/usage-error.ts';
-import { operationsPerBatch, type Sending } from '../send-lines.ts';
+import type { EntityWriter } from '../entity-writers.ts';
 import { inDependencyOrder } from '#server/modules/undelete/dependency-order.ts';
 import type { NeededPath } from '#server/modules/undelete/needed-paths.ts';
-import { sizeOf, type EntityKeys } from '../import-batches.ts';
+import { operationsPerBatchMax, sizeOf } from '../import-batches.ts';
 import type { SentGraph, ImportRecord } from '../import-records.ts';
 import { adviceOnExposure, type HidingPaths } from './hiding-paths.ts';
 import { StagedGraph } from './staged-graph.ts';
@@ -22,8 +22,7 @@ export interface OrderedGraph {
 
 interface Ordering {
   readonly hiding: HidingPaths;
-  readonly keys: EntityKeys;
-  readonly sending: Sending;
+  readonly writer: EntityWriter;
   /** Gets the staged graph. */
   readonly temporary: DisposableStack;
 }
@@ -31,7 +30,7 @@ interface Ordering {
 /** Throws UsageError if a group does not fit into a commit. */
 export async function inGroups(graph: SentGraph, ordering: Ordering): Promise<OrderedGraph> {
   try {
-    if (graph.foreignKeys.length > 0) return await order(graph, ordering, { keepsRowsWhole: true });
+    if (graph.hasForeignKeys) return await order(graph, ordering, { keepsRowsWhole: true });
   } catch (error) {
     // Rows name each other in a large circle. Foreign keys that are not required and hide nothing can follow later.
     if (!(error instanceof GroupTooLarge)) throw error;
@@ -43,10 +42,10 @@ export class GroupTooLarge extends UsageError {}
 
 async function order(
   graph: SentGraph,
-  { hiding, keys, sending, temporary }: Ordering,
+  { hiding, writer, temporary }: Ordering,
   { keepsRowsWhole }: { readonly keepsRowsWhole: boolean },
 ): Promise<OrderedGraph> {
-  const staged = temporary.use(new StagedGraph(keys));
+  const staged = temporary.use(new StagedGraph(writer));
   const isStaged = (record: ImportRecord): boolean =>
     record?.kind === 'edge'
       ? hiding.hides(record.type) ||
@@ -68,14 +67,14 @@ async function order(
           hiding.storedName(record.type),
         );
     }
-  const operationsMax = operationsPerBatch(keepsRowsWhole ? sending.target : {});
-  const needs = new StagedNeeds(staged, hiding, { areAllNew: graph.ofExport !== null });
+  const operationsMax = keepsRowsWhole ? writer.operationsPerBatch : operationsPerBatchMax;
+  const needs = new StagedNeeds(staged, hiding, { areAllNew: graph.isExport === true });
   for (const members of needs.inOrder()) {
     const group = staged.place(members, [...new Set(members.flatMap((key) => needs.of(key)))]);
     const { operations, content } = sizeOf(group);
     if (operations > operationsMax || (operations > 1 && Buffer.byteLength(JSON.stringify(content)) > groupBytesMax))
       throw new GroupTooLarge(
-        `${sending.file}, line ${group.entities[0]?.line}: for the rules to hold, ${content.length} entities and associations must be written at once, which is too much for a commit. ${adviceOnExposure}`,
+        `${writer.of.options.file}, line ${group.entities[0]?.line}: for the rules to hold, ${content.length} entities and associations must be written at once, which is too much for a commit. ${adviceOnExposure}`,
       );
   }
   return { staged, rest: rest() };

@@ -1,27 +1,10 @@
-import { CommitSize } from '#schema/commit-size.ts';
 import type { Client } from '#server/client/client.ts';
-import type { DiskMap } from '../disk-map.ts';
+import type { EntityWriter } from '../entity-writers.ts';
 import { associationOperation, missingEnd, missingField } from '../foreign-keys.ts';
-import { recordsOf, type EntityWriter, type Group } from '../import-batches.ts';
+import { recordsOf, type Group } from '../import-batches.ts';
 import type { SentRecord } from '../import-records.ts';
-import { BatchRefused, type BatchAnswer, type LineOperation } from '../send-lines.ts';
+import { BatchRefused, type LineOperation } from '../send-lines.ts';
 import type { HidingPaths } from './hiding-paths.ts';
-
-interface GroupSending {
-  readonly writer: EntityWriter;
-  /** See `Sending`. */
-  readonly size: CommitSize | undefined;
-  /** Null if each group is a single record. */
-  readonly hiding: HidingPaths | null;
-  /** They remember the entities that were left out. */
-  readonly notes: DiskMap;
-  /** See `LineBatch`. */
-  readonly allowIncomplete: boolean;
-  readonly skipsErrors: boolean;
-  /** Throws unless the import skips errors. */
-  readonly onLeftOut: (record: SentRecord, cause: string) => void;
-  readonly onSent: (lines: readonly LineOperation[], answer: BatchAnswer) => void;
-}
 
 /** A trigger has refused a new entity of a seed, maybe because some of its associations were still to come. */
 export class WrittenTooEarly extends Error {
@@ -35,27 +18,30 @@ export class WrittenTooEarly extends Error {
 
 /** Sends groups in batches, and never splits one. If something is left out, so is all that it would hide. */
 export class GroupSender {
-  readonly #of: GroupSending;
+  readonly #writer: EntityWriter;
+  /** Null if each group is a single record. */
+  readonly #hiding: HidingPaths | null;
   readonly #leftOut = new WeakSet<SentRecord>();
 
-  constructor(of: GroupSending) {
-    this.#of = of;
+  constructor(writer: EntityWriter, hiding: HidingPaths | null) {
+    this.#writer = writer;
+    this.#hiding = hiding;
   }
 
   send(groups: readonly Group[], client: Client): Promise<void> {
-    return (this.#of.size ?? new CommitSize()).inParts(groups, (part) => this.#sendPart(part, client));
+    return this.#writer.size.inParts(groups, (part) => this.#sendPart(part, client));
   }
 
   /** Resolves to false if the groups must be sent in smaller parts. */
   async #sendPart(groups: readonly Group[], client: Client): Promise<boolean> {
-    const { writer, allowIncomplete, skipsErrors, onSent } = this.#of;
+    const writer = this.#writer;
     const open = groups.filter(({ entities }) => !entities.some((entity) => writer.isWritten(entity)));
     const records = open.flatMap(recordsOf);
     let ids = await writer.find(records);
     for (;;) {
       const lines = this.#linesOf(open, new Map(ids));
       try {
-        if (lines.length > 0) onSent(lines, await writer.commit({ lines, allowIncomplete }, client));
+        if (lines.length > 0) await writer.commit(lines, client);
         return true;
       } catch (error) {
         if (!(error instanceof BatchRefused)) throw error;
@@ -67,7 +53,8 @@ export class GroupSender {
         // Another import may have created some of the entities.
         const latest = error.code === 'CONFLICT' ? await writer.find(records, client) : ids;
         if (latest.size > ids.size) ids = latest;
-        else if (skipsErrors && error.isOfLines) return this.#sendWithout(error, open, client).then(() => true);
+        else if (writer.of.options.skipErrors && error.isOfLines)
+          return this.#sendWithout(error, open, client).then(() => true);
         else throw error;
       }
     }
@@ -75,15 +62,16 @@ export class GroupSender {
 
   /** New entities are added to `ids` with the position of their operation: `#3`. */
   #linesOf(groups: readonly Group[], ids: Map<string, string>): readonly LineOperation[] {
-    const { writer } = this.#of;
+    const writer = this.#writer;
     const lines: LineOperation[] = [];
     for (const group of groups) {
       this.#leaveOutIncomplete(group, ids);
       for (const record of this.#kept(group.entities)) {
         const key = writer.keyOf(record);
-        const operation = writer.operationOf(record, ids.get(key));
-        if (!ids.has(key)) ids.set(key, `#${lines.length}`);
-        if (operation !== null) lines.push({ record, operation });
+        const updated = ids.get(key);
+        const operation = writer.operationOf(record, updated);
+        if (updated === undefined) ids.set(key, `#${lines.length}`);
+        if (operation !== null) lines.push({ record, operation, updated });
       }
       for (const record of this.#kept(group.associations)) {
         const { from, to } = writer.keysOfEnds(record);
@@ -95,7 +83,7 @@ export class GroupSender {
   }
 
   #leaveOutIncomplete(group: Group, ids: ReadonlyMap<string, string>): void {
-    const { writer, notes } = this.#of;
+    const writer = this.#writer;
     const own = new Set(this.#kept(group.entities).map((entity) => writer.keyOf(entity)));
     for (const edge of this.#kept(group.associations)) {
       const { from, to } = writer.keysOfEnds(edge);
@@ -112,7 +100,7 @@ export class GroupSender {
       // Other rows of the group may name this one.
       return this.#leaveOutIncomplete(group, ids);
     }
-    if (group.needs.some((key) => notes.get(`lost:${key}`) !== null))
+    if (group.needs.some((key) => writer.of.notes.get(`lost:${key}`) !== null))
       this.#leaveOut(recordsOf(group), 'rules may hide it through something that is left out');
   }
 
@@ -124,8 +112,7 @@ export class GroupSender {
     const group = groups[at];
     if (group !== undefined) {
       const isAllLost =
-        refused === undefined ||
-        group.associations.some((edge) => isRefused(edge) && this.#of.hiding?.hides(edge.type));
+        refused === undefined || group.associations.some((edge) => isRefused(edge) && this.#hiding?.hides(edge.type));
       // The foreign keys of a row belong to its other values.
       const isOfRow = (record: SentRecord): boolean =>
         record.kind === 'edge' && record.line === group.entities.find(isRefused)?.line;
@@ -140,16 +127,16 @@ export class GroupSender {
   }
 
   #leaveOut(records: readonly SentRecord[], cause: string): void {
-    const { writer, onLeftOut } = this.#of;
     for (const record of this.#kept(records)) {
-      onLeftOut(record, cause);
+      this.#writer.of.progress.leaveOut(record, cause);
       this.#leftOut.add(record);
-      if (record.kind === 'node') this.#noteLost(writer.keyOf(record));
+      if (record.kind === 'node') this.#noteLost(this.#writer.keyOf(record));
     }
   }
 
+  /** The notes remember the entities that were left out. */
   #noteLost(key: string): void {
-    if (this.#of.hiding !== null) this.#of.notes.set(`lost:${key}`, '');
+    if (this.#hiding !== null) this.#writer.of.notes.set(`lost:${key}`, '');
   }
 
   #kept<Kept extends SentRecord>(records: readonly Kept[]): readonly Kept[] {
@@ -161,8 +148,8 @@ export class GroupSender {
 function typesLackingAssociations(lines: readonly LineOperation[]): readonly string[] {
   const ends = lines.flatMap(({ record }) => (record.kind === 'edge' ? [record.from, record.to] : []));
   const byName = Map.groupBy(ends, (name) => name);
-  return lines.flatMap(({ record, operation }) => {
-    if (record.kind === 'edge' || !('createEntity' in operation)) return [];
+  return lines.flatMap(({ record, updated }) => {
+    if (record.kind === 'edge' || updated !== undefined) return [];
     return (record.associationCount ?? 0) > (byName.get(record.name)?.length ?? 0) ? record.type : [];
   });
 }

@@ -1,5 +1,6 @@
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
-import type { EntityKeys, Group } from '../import-batches.ts';
+import type { EntityWriter } from '../entity-writers.ts';
+import type { Group } from '../import-batches.ts';
 import type { AssociationRecord, EntityRecord } from '../import-records.ts';
 
 /** So many entries of lists are written together with an entity, for its trigger. The others follow it, each as a group of its own. */
@@ -19,10 +20,10 @@ const tables = `
 export class StagedGraph {
   readonly #database = new DatabaseSync('');
   readonly #statements = new Map<string, StatementSync>();
-  readonly #keys: EntityKeys;
+  readonly #keys: EntityWriter;
   #places = 0;
 
-  constructor(keys: EntityKeys) {
+  constructor(keys: EntityWriter) {
     this.#keys = keys;
     this.#database.exec(`${tables} begin`);
   }
