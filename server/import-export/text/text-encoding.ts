@@ -13,28 +13,33 @@ export class UndecodableBytes extends Error {
 
 /** Turns bytes into text, piece by piece. They are UTF-8, unless a byte order mark says UTF-16. */
 export class TextDecoding {
-  /** Only the strict one finds invalid bytes. Only the other one shows where they are. */
-  #decoders: readonly [strict: InstanceType<typeof TextDecoder>, lenient: InstanceType<typeof TextDecoder>] | undefined;
+  #decoder: InstanceType<typeof TextDecoder> | undefined;
   /** The first byte, until a second one tells whether it begins a mark. */
   #head: Uint8Array = new Uint8Array();
+
+  /** The last three or four bytes, in which a character may have begun. In UTF-16 they begin with a whole unit. */
+  #tail: Uint8Array = new Uint8Array();
 
   /** `stream`: more pieces follow. Throws UndecodableBytes. */
   decode(piece: Uint8Array, { stream = false } = {}): string {
     let bytes = piece;
-    if (this.#decoders === undefined) {
+    if (this.#decoder === undefined) {
       bytes = this.#head = Buffer.concat([this.#head, piece]);
       if (stream && bytes.length < 2) return '';
-      const encoding = getBOMEncoding(bytes) ?? 'utf-8';
-      this.#decoders = [new TextDecoder(encoding, { fatal: true }), new TextDecoder(encoding)];
+      this.#decoder = new TextDecoder(getBOMEncoding(bytes) ?? 'utf-8', { fatal: true });
     }
-    const [strict, lenient] = this.#decoders;
-    const text = lenient.decode(bytes, { stream });
+    const tail = this.#tail;
+    this.#tail = Buffer.concat([tail, bytes.subarray(-4)]).subarray(((tail.length + bytes.length) % 2) - 4);
     try {
-      strict.decode(bytes, { stream });
-    } catch {
+      return withoutNul(this.#decoder.decode(bytes, { stream }));
+    } catch (error) {
+      if (error instanceof UndecodableBytes) throw error;
+      // Only a lenient decoder shows where the invalid bytes are.
+      const lenient = new TextDecoder(this.#decoder.encoding);
+      lenient.decode(tail, { stream: true });
+      const text = lenient.decode(bytes);
       throw new UndecodableBytes(text.slice(0, text.indexOf('\uFFFD')));
     }
-    return withoutNul(text);
   }
 }
 

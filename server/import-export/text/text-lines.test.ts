@@ -87,6 +87,17 @@ test('other encodings are refused with line and column of the first byte that sh
   );
 });
 
+test('the place of an invalid byte does not depend on where the pieces end', async () => {
+  const text = 'é\n太👩é👩';
+  const files = [
+    Buffer.concat([Buffer.from(text), Buffer.from([0xff, 0x61])]),
+    Buffer.from(`\uFEFF${text}\uDC00a`, 'utf16le'),
+  ];
+  for (const bytes of files)
+    for (let pieceBytes = 1; pieceBytes <= bytes.length; pieceBytes += 1)
+      expect(await refusalOf(bytes, { pieceBytes })).toBe(`edges.txt, line 2, column 7: ${noText}`);
+});
+
 test('a file that PowerShell appended to in UTF-16 is refused where that begins', async () => {
   const bytes = Buffer.concat([Buffer.from('1 2\n2 3\n'), Buffer.from('3 4\n', 'utf16le')]);
   expect(await refusalOf(bytes)).toBe(`edges.txt, line 3, column 2: a NUL byte, so ${noText}`);
