@@ -66,6 +66,14 @@ async function newGraph() {
   };
 }
 
+test('only rows that give an entity other values count as changed', async () => {
+  const { put } = await newGraph();
+  const counts = async (rows: string) => (await put(`key,title\n${rows}`, { type: 'Post' })).summary;
+  expect(await counts('a,Sea\nb,Rain\n')).toMatchObject({ peopleCreated: 2, peopleChanged: 0 });
+  expect(await counts('a,Sea\nb,Rain\n')).toMatchObject({ people: 2, peopleCreated: 0, peopleChanged: 0 });
+  expect(await counts('a,Sea\nb,Snow\nc,Sun\n')).toMatchObject({ people: 3, peopleCreated: 1, peopleChanged: 1 });
+});
+
 test('a refused value is named by its line and its column', async () => {
   const { put } = await newGraph();
   await expect(put(`key,TITLE\na,short\nb,${'x'.repeat(9_000)}\n`, { type: 'Post' })).rejects.toThrow(

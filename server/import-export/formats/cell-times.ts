@@ -1,5 +1,5 @@
 /** The forms in which files write times, and which of them a column has. */
-import { isMissing, isSurelyMissing, numberIn, yearLast } from './cell-values.ts';
+import { isMissing, numberIn, yearLast } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
 import { plainValue, statedTimeMs, stringOrJson } from './json-values.ts';
 
@@ -49,7 +49,7 @@ export class TimesSeen {
   #other: Example | null = null;
 
   see(text: string, line: number): 'date' | 'other' {
-    if (isMissing(text) || isSurelyMissing(text)) return 'other';
+    if (isMissing(text)) return 'other';
     const value = numberIn(text);
     if (value !== null) {
       if (unknownTimes.has(value)) return 'other';

@@ -32,7 +32,7 @@ export function refuseSpreadsheetError(cell: string): void {
 
 /** Whether the cell stands for a missing value if its column holds numbers. */
 export function isMissing(cell: string): boolean {
-  return missing.test(cell);
+  return missing.test(cell) || isSurelyMissing(cell);
 }
 
 /** Whether the cell stands for a missing value in any column. */
@@ -116,7 +116,7 @@ export function lookOf(cell: string): Look {
   if (/^-?(?:0|[1-9]\d{0,14})$/.test(cell)) return 'whole';
   const text = withPlainDigits(cell);
   if (!/^[+-]?[.,]?\d/.test(text)) {
-    if (missing.test(text) || isSurelyMissing(text)) return 'missing';
+    if (isMissing(text)) return 'missing';
     return /^(?:true|false)$/i.test(text) ? 'boolean' : 'word';
   }
   // Dates and times are words.
@@ -194,8 +194,11 @@ export function dictionaryIn(text: string): PropertyValue | null {
   }
 }
 
-function unescaped(text: string): string {
-  return text.replaceAll(/\\(.)/g, (_, sign: string) => (sign === 'n' ? '\n' : sign === 't' ? '\t' : sign));
+/** The escapes of Python, `mysql -B` and PostgreSQL's COPY. */
+const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', b: '\b', f: '\f', v: '\v', 0: '' };
+
+export function unescaped(text: string): string {
+  return text.replaceAll(/\\(.)/gs, (_, sign: string) => escapes[sign] ?? sign);
 }
 
 /** `otherwise`: the result if the text is no JSON. Throws FormatError if a number in it would lose digits. */

@@ -7,10 +7,10 @@ import {
   jsonIn,
   numberWith,
   refuseSpreadsheetError,
+  unescaped,
   withPlainDigits,
-  type Look,
-  type PropertyValue,
 } from './cell-values.ts';
+import type { Look, PropertyValue } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
 import { plainValue, statedTimeMs, stringOrJson } from './json-values.ts';
 import { LiteralText } from './quoted-cells.ts';
@@ -73,16 +73,7 @@ export interface ColumnForm {
 /** Words among numbers stay strings as long as there are at least this many numbers for each. Otherwise the numbers are strings too. */
 const numbersPerWordMin = 10;
 
-/** The escapes of `mysql -B` and of PostgreSQL's COPY. */
-const escapes: ReadonlyMap<string, string> = new Map([
-  ['n', '\n'],
-  ['t', '\t'],
-  ['r', '\r'],
-  ['b', '\b'],
-  ['f', '\f'],
-  ['v', '\v'],
-  ['0', ''],
-]);
+/** A text whose backslashes could all be escapes of `mysql -B` or of PostgreSQL's COPY. */
 const escaped = /^(?:[^\\]|\\[\\ntrbfv0N])*$/;
 
 const unclear = ['1,234', '1.234', '1 234'] as const;
@@ -181,7 +172,7 @@ export class Column {
     if (typeof text !== 'string') return text as PropertyValue;
     if (kind === 'json')
       return isSurelyMissing(text) ? undefined : (jsonIn(text, withoutApostrophe(text)) ?? undefined);
-    if (isMissing(text) || isSurelyMissing(text)) return undefined;
+    if (isMissing(text)) return undefined;
     if (kind === 'time') return this.#times.declaredTime(text, { isKnown });
     const shown = JSON.stringify(text.slice(0, 60));
     if (kind === 'boolean') return booleanIn(text) ?? refuse(`${shown} is neither true nor false`);
@@ -204,7 +195,7 @@ export class Column {
   #itemsIn(value: unknown, habits: Habits): readonly unknown[] | undefined {
     const { kind } = this.form;
     const isAbsent = (each: unknown): boolean =>
-      each === null || (kind !== 'text[]' && typeof each === 'string' && (isMissing(each) || isSurelyMissing(each)));
+      each === null || (kind !== 'text[]' && typeof each === 'string' && isMissing(each));
     if (value === undefined || value === 'null' || isAbsent(value)) return undefined;
     if (typeof value === 'string' && (isSurelyMissing(value) || habits.missingWords.has(value))) return undefined;
     const items = typeof value === 'string' ? this.#split(value, habits) : [value].flat();
@@ -290,7 +281,7 @@ export class Column {
   timeOf(value: unknown): string | null | undefined {
     if (value instanceof LiteralText) return this.timeOf(value.text.trim());
     const text = timeText(value);
-    return isMissing(text) || isSurelyMissing(text) ? undefined : this.#times.timeOf(beginningOf(text));
+    return isMissing(text) ? undefined : this.#times.timeOf(beginningOf(text));
   }
 
   /** Which value stays a string although it, or the rest of the column, looks like something else. */
@@ -363,10 +354,6 @@ export class Column {
     if (!this.form.writing.isTable) return text;
     return withoutApostrophe(hasEscapes ? unescaped(text) : text);
   }
-}
-
-function unescaped(text: string): string {
-  return text.replaceAll(/\\(.)/gs, (_, sign: string) => escapes.get(sign) ?? sign);
 }
 
 function refuse(cause: string): never {

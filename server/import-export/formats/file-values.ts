@@ -81,11 +81,6 @@ export class FileValues {
     );
   }
 
-  /** Whether a column of nodes gives values to this property. */
-  hasOfNodes(name: string): boolean {
-    return [...this.#columns].some(([key, { form }]) => key.startsWith('node\n') && form.name === name);
-  }
-
   /** The properties to which columns give values, apart from the times of edges. */
   namesOf(of: 'edge' | 'node'): readonly string[] {
     const columns = [...this.#columns].filter(([key, { form }]) => key.startsWith(`${of}\n`) && form.isTime !== true);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isLineOfExport } from './json-lines.ts';
+import { isLineOfExport, refuseOtherJson } from './json-lines.ts';
 import type { FormatOptions } from './format-options.ts';
 import { graphOf as graphOfText, recordsOf as read } from './testing/records-of.ts';
 
@@ -82,9 +82,9 @@ test('an id that a reader of JSON would round, and a line that is cut off, are r
   ]);
 });
 
-test('an object that holds a whole graph is refused with the command that takes it apart', async () => {
+test('an object that holds a whole graph is refused with the command that takes it apart', () => {
   const graph = { directed: false, nodes: [{ id: 'a' }], links: [{ source: 'a', target: 'a' }] };
-  await expect(recordsOf([graph])).rejects.toThrow("`jq -c '.nodes[], .links[]' FILE`");
+  expect(() => refuseOtherJson(JSON.stringify(graph))).toThrow("`jq -c '.nodes[], .links[]' FILE`");
 });
 
 test('options that a format cannot follow are refused', async () => {

@@ -2,7 +2,7 @@
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { writtenByPrograms } from './column.ts';
 import { FormatError } from './format-error.ts';
-import { columnsNamedBy, columnsOf, neo4jRoles, partsOfName, type NamedColumns } from './columns.ts';
+import { columnsNamedBy, neo4jRoles, type NamedColumns } from './columns.ts';
 import { orUnread, type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
@@ -13,13 +13,13 @@ type JsonObject = Readonly<Record<string, unknown>>;
 
 const kindsOfExport: ReadonlySet<unknown> = new Set(['graph', 'entity', 'association', 'end']);
 
-/** Whether a file that begins with this line is one of `export`. A damaged line counts too, if it begins as those of an export do. */
+/** Whether `export` has written this line. A damaged line counts too, if it begins with the member `kind`. */
 export function isLineOfExport(line: string): boolean {
   const found = objectIn(line);
   return found === null ? /^\{\s*"kind"/.test(line) : kindsOfExport.has(found['kind']);
 }
 
-/** Throws FormatError if the first line of a file shows JSON that has no object on each line. */
+/** Takes the first line of a file. Throws FormatError if the file is JSON, but does not have one object on each line. */
 export function refuseOtherJson(line: string): void {
   if (!/^[[{]/.test(line)) return;
   const wanted = (command: string): string =>
@@ -80,7 +80,10 @@ class NodeNumbers {
       for (const end of [record.from, record.to]) widen(this.#ends, /^\d+$/.test(end) ? Number(end) : Infinity);
   }
 
-  /** Throws FormatError if each end can be a position, and one is surely no id. An import would create entities named 0, 1 and so on. */
+  /**
+   * Throws FormatError if all ends could be positions, and one of them lies outside the ids of the nodes.
+   * An import would otherwise create entities named 0, 1 and so on.
+   */
   refusePositions(): void {
     const { min, max } = this.#ends;
     if (max >= this.#count || (min >= this.#ids.min && max <= this.#ids.max)) return;
@@ -101,7 +104,7 @@ const formsMax = 1_000;
 class JsonLineReader {
   readonly #options: FormatOptions;
   readonly #values: FileValues;
-  /** For each set of fields, what reads such lines. */
+  /** A reader for each set of fields. */
   readonly #forms = new Map<string, RowRecords>();
   /** The labels of the first node in an export of Neo4j. */
   #labels: readonly string[] = [];
@@ -123,7 +126,7 @@ class JsonLineReader {
     });
   }
 
-  /** `neo4j`: what the line holds if it is of Neo4j. Its ends and its id then have the names that `fieldsOfNeo4j` gives them. */
+  /** `neo4j`: the `type` of a line of Neo4j, or null for other lines. The titles are then those of `fieldsOfNeo4j`. */
   #recordsOf(titles: readonly string[], neo4j: unknown): RowRecords {
     const key = [String(neo4j), ...titles].join('\n');
     const known = this.#forms.get(key);
@@ -133,11 +136,8 @@ class JsonLineReader {
       throw new FormatError(
         `which fields are the ends of an edge? There are ${titles.join(', ')}: name them with --from and --to, or the one that names an entity with --id; a seed needs --format seed`,
       );
-    const { kinds } = this.#options;
-    const writing = writtenByPrograms;
-    const columns = columnsOf(form, { values: this.#values, declared: this.#options, writing, samples: [] });
-    const parts = form.holds === 'nodes' && kinds?.has('name') === true ? partsOfName(titles) : [];
-    const records = new RowRecords({ holds: form.holds, columns, partsOfName: parts, writing }, this.#values);
+    const options = { values: this.#values, declared: this.#options, writing: writtenByPrograms, samples: [] };
+    const records = new RowRecords(form, options);
     if (this.#forms.size === formsMax) this.#forms.clear();
     this.#forms.set(key, records);
     return records;
@@ -163,7 +163,7 @@ class JsonLineReader {
   }
 }
 
-/** The properties have no roles, whatever their names are. */
+/** Only titles such as `:ID` have roles. A property called `from` or `id` stays a property. */
 function namesOfNeo4j(titles: readonly string[]): NamedColumns {
   const roles = titles.map((title) => neo4jRoles.get(/^:(.+)/.exec(title)?.[1] ?? '') ?? null);
   return { holds: roles.includes('id') ? 'nodes' : 'edges', titles, roles, keepsAll: true };

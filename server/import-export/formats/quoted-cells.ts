@@ -1,5 +1,5 @@
 /** Cells in quotes, as RFC 4180 defines them. */
-import { isMissing, isSurelyMissing } from './cell-values.ts';
+import { isMissing } from './cell-values.ts';
 
 /** A text whose quotes say that it is meant as it stands. */
 export class LiteralText {
@@ -14,7 +14,7 @@ export class LiteralText {
 export function isAmbiguous(text: string): boolean {
   // Comments, frames and errors of spreadsheets; addresses and numbers that are rewritten in a column of names.
   const isMarked = /^[#%`|(\uFF0B-\uFF19]|^<[^\s@]+@|^\d+\.0+$|^[\d.]+e[+-]?\d+$/i.test(text);
-  return isMarked || text !== text.trim() || isMissing(text) || isSurelyMissing(text);
+  return isMarked || text !== text.trim() || isMissing(text);
 }
 
 export interface Cell {

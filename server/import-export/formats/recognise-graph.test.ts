@@ -218,8 +218,6 @@ test.each<readonly [name: string, text: string, cause: RegExp]>([
     'Nr;Name;Alter\n1;Ada;36\n2;Bob;41\n',
     /The first row is Nr, Name, Alter: .* with --id$/,
   ],
-  ['a list of JSON', '[{"a":1}]', /jq -c \.\[\]/],
-  ['JSON over several lines', '{\n  "kind": "graph"\n}\n', /jq -c \./],
   ['broken XML', '<graphml><graph>\n<node id="a"></graph></graphml>', /no XML: unexpected close tag/],
 ])('%s is refused with the cause', async (_name, text, cause) => {
   await expect(graphOf(text)).rejects.toThrow(FormatError);

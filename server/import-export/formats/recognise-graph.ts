@@ -2,7 +2,7 @@ import { type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { FileValues } from './file-values.ts';
 import { FormatError } from './format-error.ts';
-import { readJsonLines, refuseOtherJson } from './json-lines.ts';
+import { readJsonLines } from './json-lines.ts';
 import { refuseOtherText } from './other-forms.ts';
 import { readTable, formOf } from './table-form.ts';
 import { readXmlGraph } from './xml-graph.ts';
@@ -35,14 +35,13 @@ async function firstLinesOf(lines: Lines): Promise<readonly string[]> {
   return sample;
 }
 
-/** Recognises the format of a graph that another program wrote, and reads only its first lines. Throws FormatError. */
+/** Recognises the format of a graph that another program wrote, and reads only its first lines. Call `refuseOtherJson` before. Throws FormatError. */
 export async function recogniseGraph(lines: Lines, options: FormatOptions): Promise<RecognisedGraph> {
   const sample = await firstLinesOf(lines);
   const first = sample.find((line) => line.trim() !== '')?.trim() ?? '';
   const values = new FileValues();
   const both = { holds: 'both', header: null, values } as const;
   if (/^[[{]/.test(first)) {
-    refuseOtherJson(first);
     if (options.columns !== undefined)
       throw new FormatError('JSON lines name their fields: leave out --columns, and use --from and --to, or --id');
     return { ...both, description: 'JSON lines', records: (all) => readJsonLines(all, options, values) };
@@ -50,9 +49,9 @@ export async function recogniseGraph(lines: Lines, options: FormatOptions): Prom
   if (!isXml(first)) {
     refuseOtherText(sample.join('\n'));
     const form = formOf(sample, options, values);
-    const { description, holds, header } = form;
-    const records = (all: Lines) => readTable(all, form, { values, keepsText: options.keepsText ?? false });
-    return { description, holds, header, records, values };
+    const { description, header } = form;
+    const records = (all: Lines) => readTable(all, form, options);
+    return { description, holds: form.records.holds, header, records, values };
   }
   const [, root = ''] =
     /<(?:\w+:)?([A-Za-z]+)[\s>]/.exec(sample.join('\n').replaceAll(/<!--.*?-->|<[?!][^>]*>/gs, '')) ?? [];

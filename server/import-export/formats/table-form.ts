@@ -3,24 +3,17 @@ import { type Writing } from './column.ts';
 import { isTime } from './cell-times.ts';
 import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
-import {
-  columnsNamedBy,
-  columnsOf,
-  groupsOfEnds,
-  namedEdges,
-  partsOfName,
-  unnamedColumns,
-  wantsTitles,
-} from './columns.ts';
+import { columnsNamedBy, groupsOfEnds, namedEdges, unnamedColumns, wantsTitles } from './columns.ts';
 import type { NamedColumns, TableColumn } from './columns.ts';
 import { orUnread, type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
 import { refuseOtherLists } from './other-forms.ts';
 import { arrowIn, beginsRecord, isSpace, RowSplitting, withoutDictionary, RowRecords } from './table-rows.ts';
-import type { Lines, RowForm, Row, Separator, Splitting, TableShape } from './table-rows.ts';
+import type { Lines, Row, Separator, Splitting, TableShape } from './table-rows.ts';
 
-interface TableForm extends RowForm {
+interface TableForm {
+  readonly records: RowRecords;
   readonly splitting: Splitting;
   /** The line of the first row of data. The lines above it, such as titles and the header, are already evaluated. */
   readonly firstLine: number;
@@ -68,16 +61,11 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   const columns = withoutWeight(named, published);
   const samples = columns.titles.map((_, index) => data.map((row) => cellsOf(row)[index] ?? ''));
   if (options.joinsTypes !== true) refuseTypes(published, size, columns.titles);
-  const { kinds } = options;
-  const writing = writingOf(separator);
   const header = named.isInFirstRow ? rows[0] : undefined;
   const isTable = header !== undefined && splitting.arrow === null && !isSpace(separator);
   const form = {
     splitting: { ...splitting, table: isTable ? shapeOf(header, columns) : undefined },
-    writing,
-    holds: columns.holds,
-    columns: columnsOf(columns, { values, declared: options, writing, samples }),
-    partsOfName: columns.holds === 'nodes' && kinds?.has('name') === true ? partsOfName(columns.titles) : [],
+    records: new RowRecords(columns, { values, declared: options, writing: writingOf(separator), samples }),
     firstLine: header ? header.line + header.text.split('\n').length : (data[0]?.line ?? (rows.at(-1)?.line ?? 0) + 1),
     header: header?.text ?? null,
   };
@@ -337,7 +325,7 @@ function wordAboveNumbers(titles: readonly string[], others: readonly Row[]): bo
 
 /** In a table of names, a header cannot be distinguished from a row of data. So the user gets a hint about the first row. */
 function doubtAbout(
-  { splitting: { separator }, columns, holds }: Omit<TableForm, 'description'>,
+  { splitting: { separator }, records: { columns, holds } }: Omit<TableForm, 'description'>,
   given: { readonly row: Row; readonly columns: readonly string[] | undefined },
 ): string {
   const { row } = given;
@@ -371,7 +359,7 @@ function refuseTypes(published: PublishedHeader | null, size: Row | undefined, t
 }
 
 function describe(
-  { splitting, holds, columns, header }: Omit<TableForm, 'description'>,
+  { splitting, records: { holds, columns }, header }: Omit<TableForm, 'description'>,
   published: PublishedHeader | null,
   above: readonly number[],
 ): string {
@@ -448,10 +436,10 @@ function titlesIn(comments: readonly string[]): readonly string[] {
 export async function* readTable(
   lines: AsyncIterable<Lines>,
   form: TableForm,
-  { values, keepsText }: { readonly values: FileValues; readonly keepsText: boolean },
+  { keepsText }: FormatOptions,
 ): AsyncGenerator<readonly PlainRecord[]> {
-  const { columns, firstLine } = form;
-  const records = new RowRecords(form, values);
+  const { records, firstLine } = form;
+  const { columns } = records;
   const recordOf = ({ line, text, cells, values: exact }: Row): PlainRecord =>
     orUnread({ line, text }, () => {
       if (cells instanceof FormatError) throw cells;

@@ -1,9 +1,8 @@
-import { withoutApostrophe, type Column, type Writing } from './column.ts';
+import { withoutApostrophe, type Column } from './column.ts';
 import { nameIn } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
-import type { TableColumn } from './columns.ts';
+import { columnsOf, partsOfName, type ColumnOptions, type NamedColumns, type TableColumn } from './columns.ts';
 import { nameOfLine, type Fields, type PlainEdge, type PlainNode } from './graph-record.ts';
-import type { FileValues } from './file-values.ts';
 import { hasNeedlessQuotes, isAmbiguous, LiteralText, RecordCells, type Cell } from './quoted-cells.ts';
 
 /** The separator between the cells of a row. `white space`: any number of spaces and tabs. `no-break spaces`: also of those. */
@@ -199,19 +198,15 @@ export function withoutDictionary(text: string): string {
   return text.endsWith('}') ? text.replace(dictionaryAtEnd, '') : text;
 }
 
-/** What the rows of a table hold, or the lines of JSON with the same fields. */
-export interface RowForm {
-  readonly holds: 'edges' | 'nodes';
-  readonly columns: readonly TableColumn[];
-  /** The columns that together hold the name of a person. Empty if the column `name` has it. */
-  readonly partsOfName: readonly number[];
-  readonly writing: Writing;
-}
-
 type Origin = Pick<PlainEdge, 'line' | 'text'>;
 
+/** Makes records of the rows of a table, or of the lines of JSON with the same fields. */
 export class RowRecords {
-  readonly #form: RowForm;
+  readonly holds: 'edges' | 'nodes';
+  readonly columns: readonly TableColumn[];
+  readonly #isTable: boolean;
+  /** The columns that together hold the name of a person. Empty if the column `name` has it. */
+  readonly #partsOfName: readonly number[];
   readonly #from: number;
   readonly #to: number;
   readonly #id: number;
@@ -219,24 +214,25 @@ export class RowRecords {
   readonly #valueIndexes: readonly number[];
   readonly #fullName: Column | null;
 
-  constructor(form: RowForm, values: FileValues) {
-    this.#form = form;
-    const indexOf = (role: TableColumn['role']): number => form.columns.findIndex((column) => column.role === role);
+  constructor(named: NamedColumns, options: ColumnOptions) {
+    const { declared, values, writing } = options;
+    this.holds = named.holds;
+    this.columns = columnsOf(named, options);
+    this.#isTable = writing.isTable;
+    this.#partsOfName = named.holds === 'nodes' && declared.kinds?.has('name') ? partsOfName(named.titles) : [];
+    const indexOf = (role: TableColumn['role']): number => this.columns.findIndex((column) => column.role === role);
     this.#from = indexOf('from');
     this.#to = indexOf('to');
     this.#id = indexOf('id');
-    this.#columns = form.columns.map((column) => (column.role === 'value' ? column.column : null));
+    this.#columns = this.columns.map((column) => (column.role === 'value' ? column.column : null));
     this.#valueIndexes = this.#columns.flatMap((column, index) => (column === null ? [] : [index]));
-    const { writing } = form;
-    this.#fullName =
-      form.partsOfName.length === 0
-        ? null
-        : values.column('node', { title: 'name', name: 'name', kind: 'text', writing });
+    const name = { title: 'name', name: 'name', kind: 'text', writing } as const;
+    this.#fullName = this.#partsOfName.length === 0 ? null : values.column('node', name);
   }
 
   /** `cells`: texts, or values of JSON. Throws FormatError. */
   recordOf(cells: readonly unknown[], origin: Origin): PlainEdge | PlainNode {
-    if (this.#form.holds === 'nodes') {
+    if (this.holds === 'nodes') {
       const name = this.#id < 0 ? nameOfLine(origin.line) : this.#name(cells, this.#id);
       return { kind: 'node', ...origin, name, fields: this.#fieldsOfNode(cells) };
     }
@@ -253,20 +249,19 @@ export class RowRecords {
   #fieldsOfNode(cells: readonly unknown[]): Fields {
     const fields = { columns: this.#columns, values: cells };
     if (this.#fullName === null) return fields;
-    const parts = this.#form.partsOfName.map((index) => cellText(cells[index])).filter((part) => part !== '');
+    const parts = this.#partsOfName.map((index) => cellText(cells[index])).filter((part) => part !== '');
     return { columns: [this.#fullName, ...fields.columns], values: [parts.join(' '), ...cells] };
   }
 
   #name(cells: readonly unknown[], index: number): string {
-    const column = this.#form.columns[index];
+    const column = this.columns[index];
     const cell = cells[index];
     const text = cellText(cell);
-    const { isTable } = this.#form.writing;
     // An apostrophe says, as quotes do, that the text is meant as it stands.
-    const isLiteral = cell instanceof LiteralText || (isTable && withoutApostrophe(text) !== text);
+    const isLiteral = cell instanceof LiteralText || (this.#isTable && withoutApostrophe(text) !== text);
     if (isLiteral && text !== '') return withoutApostrophe(text).normalize('NFC');
     const isNumber = column !== undefined && 'isNumber' in column && column.isNumber;
-    return nameIn(text, { isNumber, isOfTable: isTable });
+    return nameIn(text, { isNumber, isOfTable: this.#isTable });
   }
 }
 

@@ -14,8 +14,8 @@ export interface LocatedJson {
 const token = /"(?:[^"\\]|\\.)*"|[{}[\]]|[^\s{}[\],:"]+|\n/g;
 
 /**
- * JSON, or JSON lines as one list. It loses nothing that JSON.parse would: a number that would be rounded becomes the text of its digits, and a name
- * that an object has twice is refused. Throws TextFileError with the line.
+ * Parses JSON, and notes the line of each object. JSON lines become one list. A number that would be rounded becomes a
+ * string with its digits. Throws TextFileError, with the line, for invalid JSON and for a name that an object has twice.
  */
 export function parseLocatedJson(file: string, text: string): LocatedJson {
   const whole = asOneValue(text);
@@ -26,7 +26,7 @@ export function parseLocatedJson(file: string, text: string): LocatedJson {
   return { value, lines };
 }
 
-/** In a single value, no object follows another one without a comma. */
+/** Turns JSON lines into a list, by a comma between each two objects. Other texts stay as they are. */
 function asOneValue(text: string): string {
   const joined = `[${text.replaceAll(/\}([ \t\r]*\n\s*)\{/g, '},$1{')}]`;
   const isList = text.trimStart().startsWith('{') && !isJson(text) && isJson(joined);
@@ -51,7 +51,7 @@ export function isComment(name: string): boolean {
   return /^(?:\/\/|[$_]?comment$|\$schema$)/i.test(name);
 }
 
-/** Takes apart what JSON.parse has accepted. */
+/** Reads the values of a text that JSON.parse has accepted, so it checks no syntax. */
 class Reader {
   readonly #file: string;
   readonly #tokens: IterableIterator<RegExpExecArray>;

@@ -18,6 +18,8 @@ export interface SeedFile extends LocatedJson {
   readonly type?: string | undefined;
 }
 
+type Member = readonly [name: string, value: unknown];
+
 /** The creation times of each type are read like a property of it. */
 const creationTime = { name: 'createdAt', type: 'DateTime', values: null, isList: false };
 
@@ -98,30 +100,22 @@ class SeedReader {
     const { id, type: named, unused, values } = entityParts(fields, (field) => fieldsOf(type).includes(field));
     for (const member of unused) this.#conflicts.leaveOut(member);
     if (named !== null && this.#typeNamed(named) !== type) this.#conflicts.leaveOut('type');
-    const properties: Values = new Map();
-    const given = new Map<string, string>();
     const further: Values = new Map();
     const links: (readonly [DeclaredAssociation, unknown])[] = [];
     const creationTimes: unknown[] = [];
     // Supabase numbers the rows in `idx`, and writes the values of JSON columns as strings.
     const isOfSupabase = Number.isInteger(fields['idx']) && propertyNamed(type, 'idx') === undefined;
-    for (const [field, written] of values) {
-      if (isCommentIn([type], field)) {
-        this.#conflicts.leaveOut(field);
-        continue;
-      }
-      const property = propertyNamed(type, field);
-      const value =
-        isOfSupabase && property?.type === 'JSON'
-          ? inLine({ name: field, line }, () => unquotedJson(written))
-          : written;
-      const other = given.get(property?.name ?? '');
-      if (other !== undefined) refuse(line, `${other} and ${field} both stand for ${property?.name}`);
-      if (property !== undefined) given.set(property.name, field);
-      if (property === undefined && field === 'properties' && isObject(value))
+    const members = values.flatMap(([field, value]): readonly Member[] => {
+      const isJson = isOfSupabase && propertyNamed(type, field)?.type === 'JSON';
+      if (!isCommentIn([type], field))
+        return [[field, isJson ? inLine({ name: field, line }, () => unquotedJson(value)) : value]];
+      this.#conflicts.leaveOut(field);
+      return [];
+    });
+    const { properties, others } = this.#readProperties(type, members, line);
+    for (const [field, value] of others) {
+      if (field === 'properties' && isObject(value))
         for (const [name, each] of Object.entries(value)) further.set(name, each as PropertyValue | null);
-      else if (property !== undefined)
-        properties.set(property.name, this.#values.read(type.type, property, value, line));
       else if (this.#file.maySetCreatedAt && plain(field) === 'createdat') creationTimes.push(value);
       else if (isOfSupabase && field === 'idx') this.#conflicts.leaveOut(field);
       else {
@@ -185,12 +179,12 @@ class SeedReader {
     const ends = endsIn(value, isList);
     if (!isList && ends.length > 1) refuse(line, `${field}: a ${from.type.type} can have only one`);
     for (const end of ends) {
-      const properties: Values = new Map();
       const { name, fields } = typeof end === 'string' ? { name: end, fields: {} } : end;
       const ofEnd = this.#file.lines.get(fields) ?? line;
+      const { properties, others } = this.#readProperties(association, Object.entries(fields), ofEnd);
       const link = { from, association, properties, line: ofEnd };
-      const own = this.#withoutPropertiesOf(link, fields);
-      const parts = entityParts(Object.fromEntries(own), () => false);
+      const own = Object.fromEntries(others);
+      const parts = entityParts(own, () => false);
       const targets = this.#targetsOf(association);
       if ('$existing' in fields) {
         const to = this.#existing(this.#typeAt(association, parts.type, ofEnd), fields, ofEnd);
@@ -199,13 +193,7 @@ class SeedReader {
         this.#links.push({ ...link, to });
       } else if (parts.values.some(([each]) => !isCommentIn(targets, each))) {
         const type = this.#typeAt(association, parts.type, ofEnd);
-        const to = this.#add(
-          type,
-          { fields: Object.fromEntries(own), ...(name === undefined ? {} : { name }) },
-          ofEnd,
-          true,
-        );
-        this.#links.push({ ...link, to });
+        this.#links.push({ ...link, to: this.#add(type, { name, fields: own }, ofEnd, true) });
       } else {
         for (const [comment] of parts.values) this.#conflicts.leaveOut(comment);
         for (const member of parts.unused) this.#conflicts.leaveOut(member);
@@ -215,17 +203,19 @@ class SeedReader {
     }
   }
 
-  /** Gives a link its properties, and returns the members that belong to its other end. */
-  #withoutPropertiesOf({ from, association, properties, line }: Omit<StatedLink, 'to'>, fields: JsonObject) {
+  /** Reads the members that are properties of a type or an association, and returns the others as they are. */
+  #readProperties(owner: DeclaredType | DeclaredAssociation, members: readonly Member[], line: number) {
+    const properties: Values = new Map();
     const given = new Map<string, string>();
-    return Object.entries(fields).filter(([field, value]) => {
-      const property = propertyNamed(association, field);
+    const others = members.filter(([field, value]) => {
+      const property = propertyNamed(owner, field);
       if (property === undefined) return true;
       const other = given.getOrInsert(property.name, field);
       if (other !== field) refuse(line, `${other} and ${field} both stand for ${property.name}`);
-      properties.set(property.name, this.#values.read(`${from.type.type}.${association.field}`, property, value, line));
+      properties.set(property.name, this.#values.read(owner.type, property, value, line));
       return false;
     });
+    return { properties, others };
   }
 
   #existing(type: DeclaredType, { $existing: id, createdAt }: JsonObject, line: number): SeedEntity {

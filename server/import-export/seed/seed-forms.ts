@@ -6,9 +6,9 @@ import type { JsonObject } from './located-json.ts';
 /** Beside the types: the files to which entities refer. */
 export const filesMember = '$files';
 
-/** An entity in a file. `name`: what an object of entities calls it. */
+/** An entity in a file. `name`: its key, if it is a member of an object such as `{ "ada": { … } }`. */
 export interface SeedItem {
-  readonly name?: string;
+  readonly name?: string | undefined;
   readonly fields: JsonObject;
 }
 
@@ -19,7 +19,7 @@ export function isOfCluster(field: string): boolean {
   return fieldsOfCluster.has(plain(field));
 }
 
-/** A list of entities, an object that names them, or a single one. Null: something else. */
+/** The entities of a type. They are a list, the members of an object, or a single entity. Null for any other value. */
 export function itemsIn(group: unknown): readonly SeedItem[] | null {
   if (Array.isArray(group)) return group.every(isObject) ? group.map((fields) => ({ fields })) : null;
   return isObject(group) ? (namedItems(group) ?? [{ fields: group }]) : null;
@@ -31,7 +31,10 @@ function namedItems(group: JsonObject): readonly SeedItem[] | null {
   return areItems ? members.map(([name, fields]) => ({ name, fields })) : null;
 }
 
-/** The parts of an entity. `type` is the name of its type, if it has no property called so. `unused`: members that state another type or id. */
+/**
+ * Splits the members of an entity into its type, its id and its values. A member `type` is a value if the entity has
+ * such a property. `unused` names the members that contradict an earlier type or id.
+ */
 export function entityParts(fields: JsonObject, hasProperty: (name: string) => boolean) {
   // Firestore has the lists below an entity apart from its values.
   const { __collections__: lists, ...own } = fields;
@@ -52,7 +55,7 @@ export function entityParts(fields: JsonObject, hasProperty: (name: string) => b
   return { type: first(isType), id: first(isId), unused, values: all.filter(([name]) => !isType(name) && !isId(name)) };
 }
 
-/** The entities at the other end of an association: a text refers to one. */
+/** The entities at the other end of an association. Each is given by its name, or with its fields. */
 export function endsIn(value: unknown, isList: boolean): readonly (string | SeedItem)[] {
   const given = plainValue(value);
   if (given === null) return [];

@@ -31,7 +31,7 @@ export class SeedValues {
     const isOneString = (kind === 'text[]' || kind === 'given[]') && typeof given === 'string' && !hasBrackets(given);
     const value = isOneString ? [given] : given;
     const form = { title: name, name, kind, isDeclared: true, writing };
-    const column = this.#columns.getOrInsertComputed(`${owner} ${name}`, () => new Column(form));
+    const column = this.#columns.getOrInsertComputed(`${owner} ${name} ${kind}`, () => new Column(form));
     if (this.#areAllSeen) return inLine({ name, line }, () => column.valueOf(value, noHabits) ?? null);
     inLine({ name, line }, () => column.see(value, line));
     return null;

@@ -2,21 +2,21 @@ import { hash, randomUUID } from 'node:crypto';
 import { LRUCache } from 'lru-cache';
 import { CommitSize } from '#schema/commit-size.ts';
 import type { Client } from '#server/client/client.ts';
-import type { FileValues } from '#server/import-export/formats/file-values.ts';
 import { nameOfLine } from '#server/import-export/formats/graph-record.ts';
 import { RescuedFiles, type LeftOutFile } from '#server/modules/files/rescued-files.ts';
 import { withNewIds } from '#server/modules/import-marks/new-ids.ts';
-import type { ImportKinds } from './declared-types.ts';
+import type { ForeignGraph } from './foreign-graph.ts';
 import { adviceOnConflict, checkExportFits } from './export-fit.ts';
 import { keyWithoutSpaces, newKeyOf, type EntityNames, type Name } from './find/entity-names.ts';
 import { chunks, lookUpsPerRequest, readEntities } from './find/look-up.ts';
 import type { ExportedGraph } from './graph-file.ts';
-import { eachInFlight, operationsPerBatchMax, type Sending } from './import-batches.ts';
+import { eachInFlight, operationsPerBatchMax } from './import-batches.ts';
+import type { Sending } from './import-progress.ts';
 import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { sendInlineFiles } from './send-files.ts';
-import { sendLines, type LineOperation } from './send-lines.ts';
+import { sendLines, type LineBatch, type LineOperation } from './send-lines.ts';
 
-/** What the sender must know of a format: which entities its names stand for, and how it writes them. */
+/** Finds the entities that the names in a file stand for, and writes them. Each format has such a writer. */
 export abstract class EntityWriter {
   readonly of: Sending;
   readonly #size = new CommitSize();
@@ -32,7 +32,7 @@ export abstract class EntityWriter {
     return this.of.target.hasFunctions ? 100 : operationsPerBatchMax;
   }
 
-  /** What the batches have learnt of the size of commits. */
+  /** The size of commits. It shrinks after a batch was too heavy. */
   get size(): CommitSize {
     return this.#size;
   }
@@ -62,6 +62,12 @@ export abstract class EntityWriter {
   abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
   /** Sends a batch, and notes the ids of its new entities. Throws BatchRefused. */
   abstract commit(lines: readonly LineOperation[], client: Client): Promise<void>;
+
+  protected async send(batch: LineBatch, client: Client) {
+    const answer = await sendLines(client, batch, this.of);
+    this.of.progress.count(batch.lines, answer);
+    return answer;
+  }
 }
 
 /** The same operations have the same key: sent again, they take no effect. */
@@ -74,8 +80,7 @@ const namesMax = 500_000;
 
 /** Finds the entities that a file names, and creates missing ones. Only the latest names are in memory; the cluster has the others. */
 export class NamedEntities extends EntityWriter {
-  readonly #kinds: ImportKinds;
-  readonly #values: FileValues;
+  readonly #graph: ForeignGraph;
   readonly #names: EntityNames;
   /** With `max` instead of a size, even a small import would allocate all entries. */
   readonly #ids = new LRUCache<string, string>({ maxSize: namesMax, sizeCalculation: () => 1 });
@@ -84,10 +89,9 @@ export class NamedEntities extends EntityWriter {
   /** How many entities were there already, and have got other values. */
   changed = 0;
 
-  constructor(of: Sending, kinds: ImportKinds, values: FileValues, names: EntityNames) {
+  constructor(of: Sending, graph: ForeignGraph, names: EntityNames) {
     super(of);
-    this.#kinds = kinds;
-    this.#values = values;
+    this.#graph = graph;
     this.#names = names;
   }
 
@@ -153,8 +157,8 @@ export class NamedEntities extends EntityWriter {
     // Rows replace what others may have changed since an earlier import, so only mere edges have the same key in each import.
     const hasRows = lines.some(({ record }) => record.kind === 'node' || record.foreignKey !== undefined);
     const input = { idempotencyKey: hasRows ? `import:${randomUUID()}` : keyOfContent(lines), allowIncomplete: true };
-    const columnTitle = (property: string) => this.#values.otherTitle(property);
-    const { ids, index } = await sendLines(client, { lines, input, columnTitle }, this.of);
+    const columnTitle = (property: string) => this.#graph.values.otherTitle(property);
+    const { ids, index } = await this.send({ lines, input, columnTitle }, client);
     for (const [nth, { record }] of lines.entries()) {
       const id = ids[nth];
       if (record.kind === 'edge' || !id) continue;
@@ -173,20 +177,22 @@ export class NamedEntities extends EntityWriter {
   }
 
   #nameOf({ type, name }: EntityRecord): Name {
-    const { from, to } = this.#kinds;
+    const { from, to } = this.#graph.kinds;
     return { kind: type === from.type ? from : to, name };
   }
 
   #endsOf({ from, to, foreignKey }: AssociationRecord): readonly [Name, Name] {
     return [
-      { kind: this.#kinds.from, name: from },
-      { kind: foreignKey?.to ?? this.#kinds.to, name: to },
+      { kind: this.#graph.kinds.from, name: from },
+      { kind: foreignKey?.to ?? this.#graph.kinds.to, name: to },
     ];
   }
 
   /** Unlike the name, it is unique among the entities of all types. */
   #keyOf({ kind, name }: Name): string {
-    return kind.type === this.#kinds.from.type ? keyWithoutSpaces(name) : `${keyWithoutSpaces(name)}\n${kind.type}`;
+    return kind.type === this.#graph.kinds.from.type
+      ? keyWithoutSpaces(name)
+      : `${keyWithoutSpaces(name)}\n${kind.type}`;
   }
 
   #remember(name: Name, id: string): void {
@@ -283,24 +289,24 @@ export class CopiedEntities extends EntityWriter {
 
   async commit(lines: readonly LineOperation[], client: Client): Promise<void> {
     const { notes, progress, target } = this.of;
-    const send = (idempotencyKey: string, advice?: { readonly adviceOnConflict: string }) => {
-      const input = {
-        idempotencyKey,
-        allowIncomplete: true,
-        // Triggers would see half of a graph, such as a review whose loan comes later in the file.
-        ...(target.hasFunctions && { skipFunctions: true }),
-        ...(this.#nodes.isCopy && { asStored: true }),
-        // Only operators get the digest, and only they may import people who share an email address.
-        ...(target.declared.digest !== null && { allowSharedEmails: true }),
-      };
-      return sendLines(client, { lines, input, ...advice }, this.of);
-    };
     const entities = lines.flatMap(({ record }, nth) => (record.kind === 'node' ? [{ ...record, nth }] : []));
-    if (entities.length === 0) return void (await send(keyOfContent(lines)));
-    const key = `import:${progress.begun.digest}:${hash('sha256', lines.map(({ record }) => record.line).join(), 'base64url')}`;
-    await this.#checkBeforeFirst(client, key);
+    const numbers = hash('sha256', lines.map(({ record }) => record.line).join(), 'base64url');
+    const input = {
+      idempotencyKey: entities.length === 0 ? keyOfContent(lines) : `import:${progress.begun.digest}:${numbers}`,
+      allowIncomplete: true,
+      // Triggers would see half of a graph, such as a review whose loan comes later in the file.
+      ...(target.hasFunctions && { skipFunctions: true }),
+      ...(this.#nodes.isCopy && { asStored: true }),
+      // Only operators get the digest, and only they may import people who share an email address.
+      ...(target.declared.digest !== null && { allowSharedEmails: true }),
+    };
+    if (entities.length === 0) {
+      await this.send({ lines, input }, client);
+      return;
+    }
+    await this.#checkBeforeFirst(client, input.idempotencyKey);
     await sendInlineFiles(client, this.files, entities);
-    const answer = await send(key, { adviceOnConflict });
+    const answer = await this.send({ lines, input, adviceOnConflict }, client);
     notes.atomically(() => {
       // Without any progress, the next import would not use these ids.
       if (notes.get('progress') === null) progress.note(0);
@@ -351,7 +357,7 @@ export class SeededEntities extends EntityWriter {
   async commit(lines: readonly LineOperation[], client: Client): Promise<void> {
     // The entities may have been changed or deleted since an earlier run, so each batch has a new key.
     const input = { idempotencyKey: `import:${randomUUID()}`, allowIncomplete: false };
-    const { ids } = await sendLines(client, { lines, input, advice: 'correct it, and start again' }, this.of);
+    const { ids } = await this.send({ lines, input, advice: 'correct it, and start again' }, client);
     for (const [nth, { record }] of lines.entries()) {
       const id = ids[nth];
       if (record.kind === 'node' && id) this.ids.set(record.name, id);

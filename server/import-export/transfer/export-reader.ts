@@ -8,7 +8,7 @@ import {
   type DeclaredSchema,
   type DeclaredType,
 } from '#server/import-export/seed/declared-entities.ts';
-import { fittingPage, listsPerRequest } from './find/look-up.ts';
+import { entityPages, listsPerRequest, type EntityPage } from './find/look-up.ts';
 import type { AssociationLine } from './graph-file.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
@@ -21,11 +21,6 @@ interface ReadEntity {
   readonly id: string;
   readonly createdAt: string;
   readonly properties: Readonly<Record<string, unknown>>;
-}
-
-interface EntityPage {
-  readonly items: readonly ReadEntity[];
-  readonly totalCount: number | null;
 }
 
 interface ReadEdge {
@@ -45,7 +40,6 @@ interface ListPosition extends AssociationOutline {
 
 /** The field that shows data by its stored names. */
 const rawField = 'undeclared(all: true)';
-const entitiesPerPage = 100;
 const edgesPerPage = 100;
 const filePauseMs = 500;
 const healthMsMax = 3_000;
@@ -63,11 +57,8 @@ interface StoredTypes {
   }[];
 }
 
-interface Connection<Item> {
-  readonly totalCount?: number | null;
-  readonly nodes: readonly (Item | null)[];
+interface EdgePage extends Pick<EntityPage<never>, 'pageInfo'> {
   readonly edges: readonly ReadEdge[];
-  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
 }
 
 /** Reads the whole graph through the API. Each answer belongs to one log index, never to a lower one than the answer before. */
@@ -77,12 +68,6 @@ export class ExportReader {
   /** The paths of the pictures whose files no node has. */
   readonly missingPictures: string[] = [];
   #stored: StoredTypes = { entityTypes: [], associationTypes: [] };
-  /** The types that are read with `rawField`. */
-  #raw: Readonly<Record<'entities' | 'associations', ReadonlySet<string>>> = {
-    entities: new Set(),
-    associations: new Set(),
-  };
-
   readonly #timeoutMs: number;
   /** How long an unreadable file is tried. It shrinks with each one, since the whole store may have failed. */
   #storePatienceMs = 10_000;
@@ -101,13 +86,6 @@ export class ExportReader {
     );
     const document = `query Stored { ${rawField} { entityTypes associationTypes { type fromType inverse isList declaredAs } } }`;
     this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
-    const { entityTypes, associationTypes } = this.#stored;
-    const storedNames = new Set(this.types.map(storedTypeOf));
-    const raw = associationTypes.filter(({ declaredAs }) => declaredAs === null);
-    this.#raw = {
-      entities: new Set(entityTypes.filter((type) => !storedNames.has(type))),
-      associations: new Set(raw.map(({ type }) => type)),
-    };
     return { cluster: data.cluster.id, declared };
   }
 
@@ -136,27 +114,20 @@ export class ExportReader {
   }
 
   /** All entities of a type, page by page. */
-  async *entities(type: string): AsyncGenerator<EntityPage> {
-    let after: string | null = null;
-    do {
-      const page: Connection<ReadEntity> = await fittingPage(entitiesPerPage, (first) =>
-        this.#entityPage(type, after, first),
-      );
-      // An entity is null if it was deleted after the list was read.
-      yield { items: page.nodes.filter((node) => node !== null), totalCount: page.totalCount ?? null };
-      after = nextOf(page);
-    } while (after !== null);
+  entities(type: string) {
+    return entityPages((first, after) => this.#entityPage(type, after, first));
   }
 
-  async #entityPage(type: string, after: string | null, first: number): Promise<Connection<ReadEntity>> {
-    const isDeclared = !this.#raw.entities.has(type);
+  async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage<ReadEntity>> {
+    const isDeclared =
+      !this.#stored.entityTypes.includes(type) || this.types.some((each) => storedTypeOf(each) === type);
     const list = `entities(type: $type, first: ${first}, after: $after) {
       totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id createdAt properties } pageInfo { hasNextPage endCursor } }`;
     const data = await this.client.query<Partial<Record<'entities' | 'undeclared', unknown>>>(
       `query Entities($type: String!, $after: String) { ${isDeclared ? list : `${rawField} { ${list} }`} }`,
       { type, after },
     );
-    const { entities: page } = (isDeclared ? data : data.undeclared) as { entities: Connection<ReadEntity> };
+    const { entities: page } = (isDeclared ? data : data.undeclared) as { entities: EntityPage<ReadEntity> };
     return page;
   }
 
@@ -175,14 +146,14 @@ export class ExportReader {
             ? []
             : { kind: 'association', from, type, to, time, properties },
         );
-        const after = nextOf(page);
-        if (after !== null) waiting.push({ ...of, after });
+        if (page.pageInfo.hasNextPage) waiting.push({ ...of, after: page.pageInfo.endCursor });
       }
   }
 
   async #listPages(positions: readonly ListPosition[]) {
     const parameters = positions.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
-    const isDeclared = positions.map(({ type }) => !this.#raw.associations.has(type));
+    const undeclared = this.undeclaredAssociations;
+    const isDeclared = positions.map(({ type }) => !undeclared.includes(type));
     const lists = positions.map((_, nth) => {
       const list = `associations(from: $f${nth}, type: $t${nth}, after: $a${nth}, first: ${edgesPerPage})`;
       const page = `${list} { edges { time properties ${isDeclared[nth] ? 'node { id }' : 'to'} } pageInfo { hasNextPage endCursor } }`;
@@ -193,7 +164,7 @@ export class ExportReader {
       [`t${nth}`, type],
       [`a${nth}`, after],
     ]);
-    const data = await this.client.query<Readonly<Record<string, ReadList>>>(
+    const data = await this.client.query<Readonly<Record<string, EdgePage | { readonly associations: EdgePage }>>>(
       `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} }`,
       Object.fromEntries(variables),
     );
@@ -253,10 +224,4 @@ export class ExportReader {
   get index(): number {
     return this.client.connection.seen;
   }
-}
-
-type ReadList = Connection<never> | { readonly associations: Connection<never> };
-
-function nextOf({ pageInfo }: Connection<unknown>): string | null {
-  return pageInfo.hasNextPage ? pageInfo.endCursor : null;
 }

@@ -88,13 +88,13 @@ export class GraphStage {
     this.#addPage('associations', this.#associations.splice(0));
     await this.#write({ kind: 'graph', version: graphFileVersion, ...of });
     for (let page = this.#pageCounts.entities - 1; page >= 0; page -= 1)
-      for (const line of this.#linesAt<EntityLine>(`entities ${page}`))
-        await this.#write(this.form.holdsFiles ? await this.#withFiles(line) : line);
+      for (const line of this.#linesAt(`entities ${page}`))
+        await this.#write(this.form.holdsFiles && line.kind === 'entity' ? await this.#withFiles(line) : line);
     const counts = { associations: 0, leftOut: 0 };
     for (let page = 0; page < this.#pageCounts.associations; page += 1)
-      for (const line of this.#linesAt<AssociationLine>(`associations ${page}`)) {
+      for (const line of this.#linesAt(`associations ${page}`)) {
         // Its source is in the file, since it was read from a list of that entity.
-        const isWhole = this.#map.get(line.to) !== null;
+        const isWhole = line.kind === 'association' && this.#map.get(line.to) !== null;
         counts[isWhole ? 'associations' : 'leftOut'] += 1;
         if (isWhole) await this.#write(line);
       }
@@ -114,7 +114,7 @@ export class GraphStage {
     this.#map.set(`${kind} ${this.#pageCounts[kind]++}`, JSON.stringify(lines));
   }
 
-  #linesAt<Line extends GraphLine>(key: string): readonly Line[] {
+  #linesAt(key: string): readonly GraphLine[] {
     return JSON.parse(this.#map.get(key) ?? '[]');
   }
 
@@ -125,7 +125,7 @@ export class GraphStage {
       const count = Number(this.#map.get(address));
       if (count > 0) this.#map.set(address, '0');
       for (let part = 0; part < count; part++)
-        for (const line of this.#linesAt<FileLine>(`${address} ${part}`))
+        for (const line of this.#linesAt(`${address} ${part}`))
           if (line.kind === 'picture' && Buffer.byteLength(line.data, 'base64') <= pictureBytesMax)
             small.push([address, line.data]);
           else await this.#write(line);
@@ -150,7 +150,7 @@ export interface ExportForm {
   note(line: EntityLine | AssociationLine): void;
   /** The name of an entity in the lines of its associations. It is kept until these are written. */
   nameOf(line: EntityLine): string;
-  /** What the file has for this line. */
+  /** The text to write for this line. It may be empty. */
   text(line: GraphLine, nameOfId: (id: string) => string): string;
 }
 

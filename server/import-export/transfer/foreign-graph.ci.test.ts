@@ -67,6 +67,7 @@ test.each([
   ['an error of a spreadsheet', '1\t2\n#REF!\t4\n', /line 2: #REF! is an error of a spreadsheet/],
   ['half an edge', '1 2\n3 4\n5\n', /line 3: an id is missing/],
   ['nothing', '\n# only this\n', /holds no edges/],
+  ['JSON over several lines', '{\n  "kind": "graph"\n}\n', /jq -c \. /],
   ['a list of JSON', '[{"kind":"graph"}]', /jq -c \.\[\]/],
 ])('%s is refused with the line, and nothing is imported', async (name, text, message) => {
   const file = write(`${name}.txt`, text);

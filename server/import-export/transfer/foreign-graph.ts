@@ -31,7 +31,9 @@ export async function checkForeignGraph(source: ImportSource, options: EdgeImpor
   const { countsLine, edges, nodes } = survey;
   const counts = countsLine === null ? [] : [`line ${countsLine}: it counts people and edges, and is left out`];
   const readAgain = () => recordsToSend(read(), survey, kinds);
-  const foreignKeys = [...kinds.foreignKeys.values()].filter(({ field }) => graph.values.hasOfNodes(field));
+  const foreignKeys = [...kinds.foreignKeys.values()].filter(({ field }) =>
+    graph.values.namesOf('node').includes(field),
+  );
   const found: DryRun = {
     format: graph.description,
     entities: survey.entities,
@@ -54,8 +56,8 @@ export async function checkForeignGraph(source: ImportSource, options: EdgeImpor
     /** The associations that columns of entities hold. */
     foreignKeys,
     hasForeignKeys: foreignKeys.length > 0,
-    hasCreatedAt: graph.values.hasOfNodes('createdAt'),
-    associationTypes: new Map(kinds.association === null ? [] : [[kinds.association, 1]]),
+    hasCreatedAt: graph.values.namesOf('node').includes('createdAt'),
+    kinds,
     header: graph.header,
     values: graph.values,
     bar: { stage: 'friendships', total: found.associations + nodes + survey.loops },
@@ -72,14 +74,14 @@ export async function checkForeignGraph(source: ImportSource, options: EdgeImpor
   };
 }
 
-/** What is imported otherwise than the user may expect. */
+/** Notes on columns and lines whose import may surprise the user. */
 function doubtsAbout(
   survey: GraphSurvey,
   values: FileValues,
   { associationFields, from }: ImportKinds,
 ): readonly string[] {
   const lists = associationFields
-    .filter(({ field, isList }) => isList && values.hasOfNodes(field))
+    .filter(({ field, isList }) => isList && values.namesOf('node').includes(field))
     .map(
       ({ field, type }) =>
         `${field} becomes an undeclared property: import the list from a table of its own, with --edge ${type}`,
@@ -130,7 +132,7 @@ function checkContent(
   if (kinds.from.isKeyless && !ofEveryEntity.has(id) && kinds.properties.has(id))
     throw new FormatError(`${id} is a property of ${kinds.from.type}, which would get no value: leave out --id`);
   for (const { field, isList } of kinds.associationFields)
-    if (!isList && !kinds.foreignKeys.has(field) && values.hasOfNodes(field))
+    if (!isList && !kinds.foreignKeys.has(field) && values.namesOf('node').includes(field))
       throw new FormatError(
         `${field} is an association that does not lead to one type, so a column cannot name its other end: leave it out with --columns`,
       );

@@ -34,10 +34,11 @@ export function splitForeignKeys(
  * foreign key that names an entity of neither the file nor the graph.
  */
 export async function checkForeignKeys(
-  graph: SentGraph,
+  graph: SentGraph & { readonly kinds: ImportKinds },
   { options, target }: GraphImport,
-  { kinds: { from }, known }: { readonly kinds: ImportKinds; readonly known: EntityNames },
+  known: EntityNames,
 ): Promise<void> {
+  const { from } = graph.kinds;
   if (!graph.hasForeignKeys && from.required.length === 0) return;
   using inFile = new DiskMap('');
   /** The entity that the graph must have for this record. All entities come before the foreign keys. */

@@ -106,6 +106,8 @@ export interface ExportedGraph extends CheckedGraph {
   /** Null if the first line is left out. */
   readonly origin: GraphOrigin | null;
   readonly entityTypes: ReadonlySet<string>;
+  /** With the first line of each. */
+  readonly associationTypes: ReadonlyMap<string, number>;
   /** Reads the pictures and files that have their own lines. */
   readonly separateFiles: () => AsyncIterable<FileLine>;
 }
@@ -168,7 +170,7 @@ function isFileLine(line: GraphLine): line is FileLine {
 /** More than any schema has. A file with further names is refused for one of these. */
 const typesMax = 10_000;
 
-/** What the first reading of an export has found so far. */
+/** Checks and counts the lines of an export at its first reading. */
 class ExportSurvey {
   readonly #options: ImportOptions;
   readonly #ids = new DiskMap('');

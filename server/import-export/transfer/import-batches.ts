@@ -6,7 +6,6 @@ import { askForMarks } from '#server/modules/import-marks/ask-for-marks.ts';
 import { anyRead } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
 import type { EdgeImportOptions, ImportSource } from './import-source.ts';
-import type { ImportProgress } from './import-progress.ts';
 
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
 const batchesInFlight = 4;
@@ -19,11 +18,6 @@ export interface GraphImport {
   readonly options: EdgeImportOptions;
   readonly target: Awaited<ReturnType<typeof openTarget>>;
   readonly notes: DiskMap;
-}
-
-/** An import whose file is checked. */
-export interface Sending extends GraphImport {
-  readonly progress: ImportProgress;
 }
 
 interface Begun {

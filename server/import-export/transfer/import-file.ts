@@ -18,7 +18,7 @@ import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport, type ExportedGraph } from './graph-file.ts';
 import { checkForeignGraph } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
-import { openTarget, type GraphImport, type Sending } from './import-batches.ts';
+import { openTarget, type GraphImport } from './import-batches.ts';
 import { asCopy } from './abandoned-data.ts';
 import { EntityNames } from './find/entity-names.ts';
 import { findKeyless } from './find/keyless-entities.ts';
@@ -26,7 +26,7 @@ import { CopiedEntities, NamedEntities } from './entity-writers.ts';
 import { hidingPathsOf } from './groups/hiding-paths.ts';
 import { sendFileLines } from './send-files.ts';
 import { GraphSender } from './send-graph.ts';
-import { ImportProgress } from './import-progress.ts';
+import { ImportProgress, type Sending } from './import-progress.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
 export type FileFormat = 'edges' | 'jsonl';
@@ -81,7 +81,7 @@ async function importExport(of: GraphImport, startedAt: number) {
   const writer = new CopiedEntities({ ...of, progress }, graph, nodes);
   try {
     await sendFileLines(client, writer.files, graph.separateFiles());
-    const sender = new GraphSender(writer, await hidingPathsOf(graph, of, null));
+    const sender = new GraphSender(writer, await hidingPathsOf(graph, of));
     await sender.send(graph);
     for await (const jobs of writer.jobs()) await sender.sendSingly(jobs);
   } catch (error) {
@@ -105,11 +105,11 @@ async function importForeign(of: GraphImport, startedAt: number) {
   const graph = await refusing(options, checkForeignGraph(source, options, kinds));
   announce(graph, of);
   using known = new EntityNames(target.marks);
-  await findKeyless(graph, target.declared.entityTypes, { client: target.clients[0], kinds, known });
-  if (options.skipErrors !== true) await checkForeignKeys(graph, of, { kinds, known });
+  await findKeyless(graph, of, known);
+  if (options.skipErrors !== true) await checkForeignKeys(graph, of, known);
   const progress = new ImportProgress(of, graph);
-  const writer = new NamedEntities({ ...of, progress }, kinds, graph.values, known);
-  const sender = new GraphSender(writer, await hidingPathsOf(graph, of, kinds));
+  const writer = new NamedEntities({ ...of, progress }, graph, known);
+  const sender = new GraphSender(writer, await hidingPathsOf(graph, of));
   await sender.send(graph).catch((error: unknown) => progress.fail(error));
   const ended = await finish(writer.of, startedAt);
   const [{ found }, { node, edge }] = [graph, progress.counts];

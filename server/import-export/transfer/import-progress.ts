@@ -5,6 +5,11 @@ import type { SentGraph, SentRecord } from './import-records.ts';
 import { LeftOutLines } from './left-out-lines.ts';
 import { BatchRefused, lineRange, type LineOperation } from './send-lines.ts';
 
+/** An import whose file is checked. */
+export interface Sending extends GraphImport {
+  readonly progress: ImportProgress;
+}
+
 /** Saved in the notes: what is imported into which cluster, and how many records of the file are done. */
 interface Noted {
   readonly digest: string;

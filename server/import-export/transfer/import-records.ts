@@ -32,13 +32,13 @@ export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
   readonly isEntry?: boolean;
 }
 
-/** What an import sends. Every format is read as a list of these. */
+/** A record that is sent. Every format is read as a list of these. */
 export type SentRecord = EntityRecord | AssociationRecord;
 
-/** What an import makes of one record. Null if nothing is sent for this record, for example because it repeats another one. */
+/** A record of a file. Null if nothing is sent for it, for example because it repeats another one. */
 export type ImportRecord = SentRecord | UnreadRecord | null;
 
-/** What the first reading of a file finds: the result that an import would have. */
+/** The result that an import would have. The first reading of a file finds it. */
 export interface DryRun {
   readonly format: string;
   readonly entities: number;
@@ -53,7 +53,7 @@ export interface DryRun {
   readonly unread: readonly string[];
 }
 
-/** What the sender gets of a file. */
+/** A file as the sender needs it. */
 export interface SentGraph {
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
@@ -62,7 +62,7 @@ export interface SentGraph {
   readonly hasForeignKeys?: boolean;
   /** The line that names the columns. */
   readonly header?: string | null;
-  /** What a progress bar shows, and how many records will be sent. */
+  /** The label of the progress bar, and how many records will be sent. */
   readonly bar?: { readonly stage: string; readonly total: number };
 }
 
@@ -70,8 +70,6 @@ export interface CheckedGraph extends SentGraph {
   readonly found: DryRun;
   /** Whether the file says when entities were created. */
   readonly hasCreatedAt: boolean;
-  /** The types of its edges, with the first line of each. */
-  readonly associationTypes: ReadonlyMap<string, number>;
 }
 
 const unreadShown = 10;

@@ -15,13 +15,13 @@ import { findPresent, uniqueOf, withoutGone } from './find/present-entities.ts';
 import { GroupTooLarge } from './groups/order-groups.ts';
 import { WrittenTooEarly } from './groups/send-groups.ts';
 import { entriesPerGroup } from './groups/staged-graph.ts';
-import { openTarget, type Sending } from './import-batches.ts';
+import { openTarget } from './import-batches.ts';
 import type { AssociationRecord, EntityRecord, SentGraph } from './import-records.ts';
 import { openSource, refusing, type ImportOptions, type ImportSource } from './import-source.ts';
 import { sendSeedFiles } from './seed-files.ts';
 import { GraphSender } from './send-graph.ts';
 import { hidingPathsOfSeed } from './groups/hiding-paths.ts';
-import { ImportProgress } from './import-progress.ts';
+import { ImportProgress, type Sending } from './import-progress.ts';
 
 export interface SeedOptions extends Pick<ImportOptions, 'file' | 'urls' | 'allowExposure'> {
   /** The type of the entities in a plain list. */
@@ -122,7 +122,7 @@ async function send(records: SeedRecords, of: Sending): Promise<void> {
   }
 }
 
-/** What is still to be written. A new entity of the `waitingTypes` comes with the first associations of each of its fields. */
+/** The records that are still to be written. A new entity of the `waitingTypes` comes with the first associations of each of its fields. */
 function unwrittenGraph(records: SeedRecords, writer: SeededEntities, waitingTypes: ReadonlySet<string>): SentGraph {
   const open = records.associations.filter((edge) => !writer.isCommitted(edge));
   const ends = open.flatMap((edge) => [
@@ -189,7 +189,7 @@ function seedRecords(entities: readonly SeedEntity[], found: Found) {
   return { rows, associations, ids: new Map([...found.present].map(([entity, { id }]) => [nameOf(entity), id])) };
 }
 
-/** What an entity gets. Null if the file only names it, or if it was found by having these properties. */
+/** The properties to write. Null if the file only names it, or if it was found by having these properties. */
 function propertiesOf(entity: SeedEntity, { present, markOf }: Found): EntityRecord['properties'] {
   const given = [...entity.properties, ...entity.further];
   if (!present.has(entity))

@@ -1,17 +1,11 @@
 /** Sends operations for the lines of a file, and names the line that the cluster refuses. */
 import { isTooHeavy } from '#schema/commit-size.ts';
-import type { BatchInput, BatchPayload } from '#schema/generated/server.ts';
+import type { BatchInput } from '#schema/generated/server.ts';
 import { GraphError, type Client } from '#server/client/client.ts';
-import type { Sending } from './import-batches.ts';
+import type { GraphImport } from './import-batches.ts';
 import type { SentRecord } from './import-records.ts';
 
 const document = 'mutation Import($input: BatchInput!) { batch(input: $input) { ids commit { index replayed } } }';
-
-interface BatchAnswer {
-  /** For each line, the id of the entity that it created. */
-  readonly ids: readonly (string | null)[];
-  readonly index: number;
-}
 
 /** An operation, with the record of the file that asks for it. */
 export interface LineOperation {
@@ -21,7 +15,7 @@ export interface LineOperation {
   readonly updated?: string | undefined;
 }
 
-interface LineBatch {
+export interface LineBatch {
   readonly lines: readonly LineOperation[];
   /** The other fields of the batch. Only an app with functions has `skipFunctions`. */
   readonly input: Omit<BatchInput, 'operations'> & { readonly skipFunctions?: boolean };
@@ -72,20 +66,16 @@ export function withColumn(problem: string, column: string | undefined): string 
   return column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
 }
 
-/** Sends lines in one commit, and counts them. Throws BatchRefused. */
-export async function sendLines(
-  client: Client,
-  batch: LineBatch,
-  { options, target, progress }: Sending,
-): Promise<BatchAnswer> {
+/** Sends lines in one commit. `ids`: for each line, the entity that it has created. Throws BatchRefused. */
+export async function sendLines(client: Client, batch: LineBatch, { options, target }: GraphImport) {
   const { lines } = batch;
   const input = { operations: lines.map(({ operation }) => operation), mergeAssociations: true, ...batch.input };
   try {
-    const { ids, commit } = (await client.mutate<{ readonly batch: BatchPayload }>(document, { input })).batch;
+    type Answer = { batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } } };
+    const { ids, commit } = (await client.mutate<Answer>(document, { input })).batch;
     const index = Number(commit.index);
     // A batch is also replayed if this import sent it twice, because the first answer was lost. Its commit is then after `startIndex`.
-    progress.count(lines, { index, isOld: commit.replayed && index <= target.startIndex });
-    return { ids, index };
+    return { ids, index, isOld: commit.replayed && index <= target.startIndex };
   } catch (error) {
     throw error instanceof GraphError ? new BatchRefused(error, batch, options.file) : error;
   }

@@ -10,31 +10,22 @@ import { endsOfRow } from './row-marks.ts';
 import { singlesOf, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 import { identitiesOf, looks, storedEntities } from './stored-entities.ts';
 import type { EntityValues, StoredEntity } from './stored-entities.ts';
-import type { ImportKinds, NamedKind } from '../declared-types.ts';
+import type { NamedKind } from '../declared-types.ts';
 import { DiskMap } from '../disk-map.ts';
 import { keyWithoutSpaces, type EntityNames } from './entity-names.ts';
 import type { ForeignGraph } from '../foreign-graph.ts';
-import type { CheckedGraph, EntityRecord } from '../import-records.ts';
+import type { GraphImport } from '../import-batches.ts';
+import type { EntityRecord } from '../import-records.ts';
 
-interface Finding {
-  readonly client: Client;
-  readonly kinds: ImportKinds;
-  /** Gets the ids of the entities that are found. */
-  readonly known: EntityNames;
-}
-
-export async function findKeyless(
-  graph: ForeignGraph,
-  types: readonly DeclaredType[],
-  finding: Finding,
-): Promise<void> {
-  const { client, kinds, known } = finding;
+/** `known` gets the ids of the entities that are found. */
+export async function findKeyless(graph: ForeignGraph, { target }: GraphImport, known: EntityNames): Promise<void> {
+  const [{ kinds }, [client]] = [graph, target.clients];
   const named = [kinds.from, kinds.to, ...graph.foreignKeys.map(({ to }) => to)];
   const keyless = new Map(named.filter(({ isKeyless }) => isKeyless).map((kind) => [kind.type, kind]));
   if (keyless.size === 0) return;
   using temporary = new DisposableStack();
   let candidates: Candidates | undefined;
-  for (const type of types) {
+  for (const type of target.declared.entityTypes) {
     const kind = keyless.get(type.type);
     if (kind === undefined) continue;
     for await (const page of storedEntities(client, type, known.marks))
@@ -43,7 +34,7 @@ export async function findKeyless(
         if (type.type === kinds.from.type) (candidates ??= temporary.use(new Candidates(type))).add(stored);
       }
   }
-  if (candidates !== undefined) await matchRows(graph, candidates, finding);
+  if (candidates !== undefined) await matchRows(graph, candidates, client, known);
 }
 
 /** A file names an entity by the `id` of an earlier import, or else by its own. Of several, it means the newest. */
@@ -59,11 +50,8 @@ function importedName({ properties }: StoredEntity): readonly string[] {
   return typeof name === 'string' ? [name] : [];
 }
 
-async function matchRows(
-  graph: CheckedGraph,
-  candidates: Candidates,
-  { client, kinds, known }: Finding,
-): Promise<void> {
+async function matchRows(graph: ForeignGraph, candidates: Candidates, client: Client, known: EntityNames) {
+  const { kinds } = graph;
   for await (const rows of timedRowsFirst(graph)) {
     const wanted = rows.flatMap((row) =>
       [...kinds.foreignKeys.values()].flatMap(({ field, to: kind }) => {
@@ -85,7 +73,7 @@ async function matchRows(
 }
 
 /** A row without a `createdAt` matches an entity of any time, so it must not take that of another row. */
-async function* timedRowsFirst(graph: CheckedGraph): AsyncGenerator<readonly EntityRecord[]> {
+async function* timedRowsFirst(graph: ForeignGraph): AsyncGenerator<readonly EntityRecord[]> {
   for (const hasTime of graph.hasCreatedAt ? [true, false] : [false])
     for await (const records of graph.records()) {
       const rows = records.filter((record) => record?.kind === 'node');

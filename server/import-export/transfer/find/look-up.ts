@@ -104,12 +104,27 @@ export async function* inRequests<Read, Item>(
   if (joined.length > 0) yield joined;
 }
 
-/** Reads a page of `first` entities, or of fewer if their long texts do not fit into one answer. */
-export async function fittingPage<Page>(first: number, read: (first: number) => Promise<Page>): Promise<Page> {
-  try {
-    return await read(first);
-  } catch (error) {
-    if (!(error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') || first === 1) throw error;
-    return fittingPage(Math.ceil(first / 2), read);
+/** An entity may have 16 KiB, beside its long texts. */
+const entitiesPerPage = 100;
+
+export interface EntityPage<Entity> {
+  /** An entity is null if it was deleted after the list was read. */
+  readonly nodes: readonly (Entity | null)[];
+  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
+  readonly totalCount?: number | null;
+}
+
+/** Yields all pages of a list of entities. A page is smaller if their long texts do not fit into one answer. */
+export async function* entityPages<Entity>(read: (first: number, after: string | null) => Promise<EntityPage<Entity>>) {
+  const fitting = (first: number, after: string | null): Promise<EntityPage<Entity>> =>
+    read(first, after).catch((error: unknown) => {
+      if (!(error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') || first === 1) throw error;
+      return fitting(Math.ceil(first / 2), after);
+    });
+  for (let after: string | null = null; ;) {
+    const { nodes, pageInfo, totalCount = null } = await fitting(entitiesPerPage, after);
+    yield { items: nodes.filter((node) => node !== null), totalCount };
+    if (!pageInfo.hasNextPage) return;
+    after = pageInfo.endCursor;
   }
 }

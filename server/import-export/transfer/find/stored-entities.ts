@@ -1,7 +1,7 @@
 /** Reads all entities of a type, and compares them with those of a file. `seed` and `import` find entities without a key so. */
 import { GraphError, type Client } from '#server/client/client.ts';
 import { isObject } from '#server/import-export/formats/json-values.ts';
-import { fittingPage, readLists } from './look-up.ts';
+import { entityPages, readLists, type EntityPage } from './look-up.ts';
 import type { RowMarks } from './row-marks.ts';
 import { singlesOf, uniqueNamesOf, type DeclaredType } from '#server/import-export/seed/declared-entities.ts';
 
@@ -21,23 +21,13 @@ export interface StoredEntity extends EntityValues {
 /** An entity in an answer, with the fields that were selected. */
 type Found = Readonly<Record<string, unknown>> & { readonly id: string };
 
-interface Page {
-  readonly nodes: readonly (Found | null)[];
-  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
-}
-
-/** An entity may have 16 KiB, beside its long texts. */
-const entitiesPerPage = 100;
-
 /** Yields pages, the newest entities first. Those that lack a required association are among them. */
 export async function* storedEntities(
   client: Client,
   type: DeclaredType,
   marks?: RowMarks,
 ): AsyncGenerator<readonly StoredEntity[]> {
-  for (let after: string | null = null, isLast = false; !isLast;) {
-    const page: Page = await pageWithEnds(client, type, after);
-    const nodes = page.nodes.filter((node) => node !== null);
+  for await (const { items: nodes } of entityPages((first, after) => pageWithEnds(client, type, { first, after }))) {
     const marked = await marks?.read(nodes.map(({ id }) => id));
     yield nodes.map((node, nth) => ({
       mark: marked?.[nth] ?? null,
@@ -48,23 +38,20 @@ export async function* storedEntities(
       createdAtMs: Date.parse(String(node['createdAt'])),
       properties: new Map(Object.entries(isObject(node['properties']) ? node['properties'] : {})),
     }));
-    after = page.pageInfo.endCursor;
-    isLast = !page.pageInfo.hasNextPage;
   }
 }
 
-async function pageWithEnds(client: Client, type: DeclaredType, after: string | null): Promise<Page> {
-  const read = async (ends: string): Promise<Page> => {
+async function pageWithEnds(client: Client, type: DeclaredType, page: { first: number; after: string | null }) {
+  const read = async (ends: string) => {
     const document = `query Alike($first: Int!, $after: String) { page: ${type.plural}(first: $first, after: $after) {
       nodes { id createdAt properties ${ends} } pageInfo { hasNextPage endCursor } } }`;
-    return (await fittingPage(entitiesPerPage, (first) => client.query<{ page: Page }>(document, { first, after })))
-      .page;
+    return (await client.query<{ page: EntityPage<Found> }>(document, page)).page;
   };
   const singles = singlesOf(type);
   try {
     return await read(singles.map(({ field }) => `${field} { ... on Node { id } }`).join(' '));
   } catch (error) {
-    if (!(error instanceof GraphError)) throw error;
+    if (!(error instanceof GraphError) || (error.code === 'LIMIT_EXCEEDED' && page.first > 1)) throw error;
   }
   // The field of a required association fails until an import has added it. Its list can be read, but more slowly.
   const { nodes, pageInfo } = await read('');

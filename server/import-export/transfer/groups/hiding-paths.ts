@@ -6,7 +6,8 @@ import type { NeededPath, NeededPaths } from '#server/modules/undelete/needed-pa
 import { askForAssociationNames } from '../export-fit.ts';
 import type { GraphImport } from '../import-batches.ts';
 import type { ImportKinds } from '../declared-types.ts';
-import type { CheckedGraph } from '../import-records.ts';
+import type { ForeignGraph } from '../foreign-graph.ts';
+import type { ExportedGraph } from '../graph-file.ts';
 
 /** The paths, and the stored names of the types that files may call otherwise. The notes of an import keep it as JSON. */
 interface PathsOfSchema extends NeededPaths {
@@ -21,14 +22,11 @@ export const adviceOnExposure = 'Nothing was imported: import with --allow-expos
 
 /**
  * The paths by which the import groups its records. Null if the file needs no groups. An interrupted import goes on as it began, since its progress
- * counts the records in their order. `kinds` is null for an export.
+ * counts the records in their order.
  */
-export async function hidingPathsOf(
-  graph: CheckedGraph,
-  of: GraphImport,
-  kinds: ImportKinds | null,
-): Promise<HidingPaths | null> {
+export async function hidingPathsOf(graph: ForeignGraph | ExportedGraph, of: GraphImport): Promise<HidingPaths | null> {
   const { notes, options } = of;
+  const kinds = 'kinds' in graph ? graph.kinds : null;
   // A row is left out together with a required association that is left out.
   const mayLoseRequired = options.skipErrors === true && kinds !== null && kinds.from.required.length > 0;
   if (notes.get('progress') === null) {
@@ -43,7 +41,8 @@ export async function hidingPathsOf(
   if (noted === null) return null;
   const hiding = new HidingPaths(JSON.parse(noted) as PathsOfSchema);
   const needsGroups = hiding.isOldestFirst || mayLoseRequired || graph.hasForeignKeys;
-  return needsGroups || graph.associationTypes.keys().some((type) => hiding.hides(type)) ? hiding : null;
+  const types = 'kinds' in graph ? [graph.kinds.association ?? ''] : [...graph.associationTypes.keys()];
+  return needsGroups || types.some((type) => hiding.hides(type)) ? hiding : null;
 }
 
 /** A seed always has groups, and never goes on from notes. */
@@ -51,7 +50,7 @@ export async function hidingPathsOfSeed(of: GraphImport, associations: number): 
   return new HidingPaths((of.options.allowExposure || associations === 0 ? null : await askForPaths(of)) ?? noPaths);
 }
 
-/** For a client that is not told the paths. If there are rules, any foreign key may hide its row. */
+/** For a client that is not told the paths. If there are rules, any foreign key may hide its row. `kinds` is null for an export. */
 function assumedPaths({ target }: GraphImport, kinds: ImportKinds | null): PathsOfSchema {
   if (target.declared.entityTypes.every(({ mayReadAll }) => mayReadAll)) return noPaths;
   if (kinds === null)
