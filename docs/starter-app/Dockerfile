@@ -3,20 +3,25 @@ FROM node:26-slim AS base
 # The folder that `npm run build` writes your pages to, such as "web/dist". Leave it empty if the app has no pages.
 ENV INSTAFACE_PAGES=""
 WORKDIR /app
-COPY package*.json *.tgz ./
-# npm refuses an app that demands pnpm, and `prepare` may call a tool of development, such as husky.
-RUN npm pkg delete devEngines scripts.prepare --force
+COPY package*.json pnpm-*.yaml yarn.lock* .yarnrc.yml* *.tgz ./
+# npm refuses an app that demands pnpm. `prepare` and husky are for development.
+RUN npm pkg delete devEngines scripts.prepare --force \
+  $(grep -Eq '"postinstall": *"husky( install)?"' package.json && echo scripts.postinstall)
+# This script installs what the lock file names. npm also follows that of Yarn 1.
+RUN echo 'if [ -f pnpm-lock.yaml ]; then npx --yes pnpm install --no-frozen-lockfile --config.node-linker=hoisted ${1:+--prod}; \
+  elif [ ! -f package-lock.json ] && grep -qs __metadata: yarn.lock; then \
+  YARN_IGNORE_PATH=1 YARN_NODE_LINKER=node-modules npx --yes --package @yarnpkg/cli-dist yarn workspaces focus ${1:+--production}; \
+  else npm install --no-audit --no-fund ${1:+--omit=dev}; fi' > ../install.sh
 
 # This stage builds the pages. Its packages stay out of the image.
 FROM base AS build
-RUN [ -z "$INSTAFACE_PAGES" ] || npm install --include=dev --no-audit --no-fund
+RUN [ -z "$INSTAFACE_PAGES" ] || sh ../install.sh
 COPY . .
 RUN [ -z "$INSTAFACE_PAGES" ] || { npm run build --if-present --force && { [ -f "$INSTAFACE_PAGES/200.html" ] || ls "$INSTAFACE_PAGES/index.html"; } && rm -rf node_modules; }
 
 FROM base
-# `npm install` follows the lock file. Unlike `npm ci`, it also works without one, as in an app of pnpm or Yarn.
 # The folders are for volumes, which take over their owner.
-RUN npm install --omit=dev --no-audit --no-fund && rm -rf ~/.npm \
+RUN sh ../install.sh production && rm -rf ~/.npm ~/.cache ~/.local ~/.yarn \
   && install -d -o node -g node /data /pictures /archive /backups /nodes /nodes/n1 /nodes/n2 /nodes/n3
 ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_READY_PORT=4200 INSTAFACE_PEER_HOST=0.0.0.0 \
   PATH=/app/node_modules/.bin:$PATH NODE_ENV=production

@@ -56,6 +56,14 @@ test('a new app starts one node, and a cluster that is already there keeps its s
   expect(apps.map(({ read }) => read('package.json').includes('--nodes 1'))).toEqual([true, false]);
 });
 
+test.each([
+  ['pnpm-lock.yaml', 'pnpm'],
+  ['yarn.lock', 'yarn'],
+  ['README.md', 'npm'],
+])('an app with %s is told to use %s', (file, manager) => {
+  expect(initCommand(folderWith({ [file]: '' }).folder)).toContain(`Next: \`${manager} install\``);
+});
+
 test('a TypeScript project keeps its configuration and the versions of its packages', () => {
   const manifest = { dependencies: { typescript: '5' }, devDependencies: { '@types/node': '22' } };
   const files = { 'tsconfig.json': '{ "include": ["src"] }', 'schema.graphql': 'type Query { mine: Int }' };

@@ -11,6 +11,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { functionTypes } from '#server/functions/function-types.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { queryTypes } from '#server/node/query-types.ts';
+import { packageManagerOf } from '#server/small-server/package-manager.ts';
 import { clientSchemaText } from './check-command.ts';
 import { secretFiles } from './start/development-secrets.ts';
 
@@ -45,7 +46,7 @@ export function initCommand(folder: string): string {
     (name) => [name, name === deployScript ? deployScriptFor(folder) : template(name)] as const,
   );
   const made = { ...(!hasApp && sampleTypes()), ...newSecrets() };
-  const [manager = 'npm'] = /^(pnpm|yarn)\b/.exec(process.env['npm_config_user_agent'] ?? '') ?? [];
+  const manager = packageManagerOf(folder);
   const keepsTsconfig = !hasApp && existsSync(join(folder, 'tsconfig.json'));
   mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
   mkdirSync(join(folder, 'small-server'), { recursive: true });

@@ -57,7 +57,6 @@ export function readReleaseSettings(
 type Entry = Readonly<Record<'file' | 'name' | 'value', string>>;
 
 function faultsOf({ name, value }: Entry): readonly string[] {
-  if (value.includes('\0')) return ['has a null character'];
   if (Buffer.byteLength(`${name}=${value}`) >= variableBytesMax) return ['is longer than 128 KiB: put it into a file'];
   // The node would quote the invalid value, and with it the secrets of the following lines.
   return settingNames.has(name) && value.includes('\n') ? ['spans several lines: close its quote'] : [];
