@@ -1,7 +1,7 @@
 // Goal: a request that meets every kind of failure of a cluster still ends with one answer, and takes effect once. Method: nodes with
 // scripted replies.
-import { parse, type DocumentNode } from 'graphql';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { isExecutableDefinitionNode, parse, type DocumentNode, type TypedQueryDocumentNode } from 'graphql';
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { connect, type ClientOptions, type TypedDocument } from './client.ts';
 import { done, failed, scriptedNode } from './testing/scripted-node.ts';
 
@@ -329,6 +329,20 @@ test('`signInWith` checks the variables of a typed document, and keeps its sessi
   expect(await graph.signInWith(signUp, { name: 'ada' })).toEqual(session);
   // @ts-expect-error -- the name must be a string
   await graph.signInWith(signUp, { name: 1 });
+});
+
+test('a syntax tree of the package `graphql` is a document, with or without types', async () => {
+  const graph = connect([(await scriptedNode('n1', { replies: [done, done, done, done] })).url]);
+  const plain = parse('query ($id: ID) { done(id: $id) }');
+  const typed: TypedQueryDocumentNode<{ done: boolean }, { id: string }> = {
+    ...plain,
+    definitions: plain.definitions.filter(isExecutableDefinitionNode),
+  };
+  expect(await graph.query(plain, { id: '1' })).toEqual({ done: true });
+  expectTypeOf(await graph.query<{ done: boolean }>(plain)).toEqualTypeOf<{ done: boolean }>();
+  expectTypeOf(await graph.query(typed, { id: '1' })).toEqualTypeOf<{ done: boolean }>();
+  // @ts-expect-error -- the id must be a string
+  await graph.query(typed, { id: 1 });
 });
 
 test('without WebSocket, a live query fails at once and says so', async () => {

@@ -18,7 +18,15 @@ import { takeHandOver } from './hand-over.ts';
 import { checkOptionNames, lostCondition } from './mistakes.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
 import { dataOf } from './operations.ts';
-import type { Answer, Follow, GraphResult, Operations, TypedDocument, VariablesAnd } from './operations.ts';
+import type {
+  Answer,
+  Follow,
+  GraphResult,
+  Operations,
+  TypedDocument,
+  UntypedDocument,
+  VariablesAnd,
+} from './operations.ts';
 import { Retries } from './retries.ts';
 import { SessionKeeper, type Session } from './session.ts';
 import { Tokens } from './tokens.ts';
@@ -37,8 +45,6 @@ export type { UploadProgress } from './post-file.ts';
 export type { Session } from './session.ts';
 export type { FileOptions } from './uploads.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
-
-type UntypedDocument = string | { readonly kind: string; readonly __apiType?: never };
 
 /** If the cluster has not named its nodes, it is asked again after this time. */
 const askAgainMs = 10_000;

@@ -4,7 +4,7 @@ import type { StreamRequest } from './connection.ts';
 import type { TypedDocument } from './operations.ts';
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
-export type AnyDocument = string | { readonly kind: string } | TypedDocument<unknown, never>;
+export type AnyDocument = string | TypedDocument<unknown, never>;
 
 export interface Operation {
   readonly query?: AnyDocument | undefined;

@@ -13,7 +13,7 @@ export interface Answer {
     document: TypedDocument<Data, Variables>,
     ...rest: VariablesAnd<Variables, AbortSignal>
   ): Promise<Data>;
-  <Data = AnyVariables>(document: string, variables?: AnyVariables, signal?: AbortSignal): Promise<Data>;
+  <Data = AnyVariables>(document: UntypedDocument, variables?: AnyVariables, signal?: AbortSignal): Promise<Data>;
 }
 
 export interface Follow {
@@ -22,16 +22,24 @@ export interface Follow {
     ...rest: VariablesAnd<Variables, AbortSignal>
   ): AsyncGenerator<Data, void, void>;
   <Data = AnyVariables>(
-    document: string,
+    document: UntypedDocument,
     variables?: AnyVariables,
     signal?: AbortSignal,
   ): AsyncGenerator<Data, void, void>;
 }
 
-/** A document with the types of its result and its variables, as GraphQL Code Generator and gql.tada write it. */
+/** A document with the types of its result and its variables, as GraphQL Code Generator and gql.tada write it. A plain `DocumentNode` fits too. */
 export interface TypedDocument<Data, Variables> {
+  readonly kind?: string | undefined;
   readonly __apiType?: ((variables: Variables) => Data) | undefined;
+  /** `TypedQueryDocumentNode` of the package `graphql` has its types here. */
+  readonly __ensureTypesOfVariablesAndResultMatching?: ((variables: Variables) => Data) | undefined;
 }
+
+/** A text, or a syntax tree without types. */
+export type UntypedDocument =
+  | string
+  | { readonly kind: string; readonly __apiType?: never; readonly __ensureTypesOfVariablesAndResultMatching?: never };
 
 export type AnyVariables = Readonly<Record<string, unknown>>;
 

@@ -9,6 +9,7 @@ import type {
   GraphResult,
   GraphResultError,
   TypedDocument,
+  UntypedDocument,
   VariablesAnd,
 } from './operations.ts';
 
@@ -51,7 +52,7 @@ export function useLive<Data, Variables>(
 ): Live<Data>;
 export function useLive<Data = AnyVariables>(
   graph: Client,
-  document: string | null,
+  document: UntypedDocument | null,
   variables?: AnyVariables,
 ): Live<Data>;
 export function useLive(graph: Client, document: AnyDocument | null, variables?: object): Live<unknown> {
