@@ -1,10 +1,8 @@
 /** Finds the fields that are associations, and pairs those that `of` joins. `expand-associations.ts` then names them. */
-import { Kind } from 'graphql';
 import type { DefinitionNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { listText } from '#server/graph/combinations.ts';
 import { joinTypes, typesIn } from '#server/graph/declarations.ts';
-import { memberTypes } from './expand-interfaces.ts';
-import { directiveOf, directiveText, directiveValue, isEntityType, locationOf, namedType } from './type-nodes.ts';
+import { directiveOf, directiveText, isEntityType, locationOf, namedType, givenValue } from './type-nodes.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 import { builtIn, ownInterfaces } from './typed/own-interfaces.ts';
 
@@ -32,12 +30,11 @@ export type Report = (end: End, message: string) => void;
 export function associationEnds(definitions: readonly DefinitionNode[]): readonly End[] {
   const known = new KnownDefinitions(definitions);
   const entities = definitions.filter(isEntityType);
-  const members = memberTypes(definitions);
   const interfaces = ownInterfaces(definitions);
   const entitiesOf = (type: string): readonly string[] =>
     builtIn.has(type)
       ? entities.map(({ name }) => name.value)
-      : (members.get(type) ?? [type]).filter((each) => isEntityType(known.object(each)));
+      : known.typesOf(type).filter((each) => isEntityType(known.object(each)));
   return entities.flatMap((entity) =>
     (entity.fields ?? []).flatMap((field): readonly End[] => {
       const directive = directiveOf(field, 'association');
@@ -56,7 +53,7 @@ export function associationEnds(definitions: readonly DefinitionNode[]): readonl
       const names = new Set(declaring.map(({ type }) => type.name.value));
       const first = declaring.filter(({ type }) => !type.interfaces?.some(({ name }) => names.has(name.value)));
       const owners = first.length === 0 ? [entity.name.value] : first.map(({ type }) => type.name.value).toSorted();
-      const isLong = (directiveValue(directive, 'type')?.kind ?? Kind.NULL) !== Kind.NULL;
+      const isLong = givenValue(directive, 'type') !== undefined;
       const inInterfaces = declaring.map(({ same }) => same);
       return [{ entity, field, target, targets, isLong, of: directiveText(directive, 'of'), inInterfaces, owners }];
     }),

@@ -6,23 +6,22 @@ import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { recipes } from './recipes.ts';
 import { clauseKey } from './digest.ts';
 import { isBuiltIn } from './later-files.ts';
-import type { RuleContext } from './rule-paths.ts';
 import { inWords } from './in-words.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
+import { objectOf, fieldAt, type SchemaContext } from './schema-context.ts';
 
-interface CheckOptions extends RuleContext {
-  readonly errors: SchemaErrors;
+interface CheckOptions extends SchemaContext {
   readonly types: ReadonlyMap<string, Stated>;
   readonly properties: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
 }
 
 /** `firstRule`: a directive of the app. Built-in types are reported there, since the author has never seen their files. */
 export function checkRules(rules: AccessRules, options: CheckOptions, firstRule: ASTNode | undefined): void {
-  const { declared, objects, types, errors } = options;
+  const { declared, types, errors } = options;
   for (const type of declared.entities.keys()) {
     const name = entityTypeName(declared, type);
-    const object = objects.get(name);
+    const object = objectOf(options, type);
     const stated = types.get(type) ?? new Stated();
     const [at, what] = isBuiltIn(object) ? [firstRule, `the built-in ${name}`] : [object?.name, name];
     // A refused change names its missing rule, but a hidden entity is just not there.
@@ -52,7 +51,7 @@ function notCovered(grants: readonly StatedClause[], others: readonly StatedClau
 
 /** A handle is meant to be public. A subject is private if it is an email address, or if the type has a key besides. */
 function refusePublicEmail({ types }: AccessRules, options: CheckOptions): void {
-  const { declared, errors, objects, properties, subject } = options;
+  const { declared, errors, properties, subject } = options;
   const person = subject && declared.entities.get(subject.type);
   const property = subject && person?.properties.get(subject.property);
   if (!subject || !person || !property || properties.get(person.type)?.get(property.name)?.grants.has('read')) return;
@@ -60,7 +59,7 @@ function refusePublicEmail({ types }: AccessRules, options: CheckOptions): void 
   const isEmail = subject.isEmail === true || (person.key ?? property.name) !== property.name;
   const { grants } = types.get(person.type)?.read ?? noRule;
   const isPublic = grants === null || grants.some((grant) => !isNever(withoutIds(conditionsIn(grant))));
-  const field = objects.get(type)?.fields?.find((each) => each.name.value === name);
+  const field = fieldAt(options, person.type, name);
   if (isEmail && isPublic && field)
     errors.add(
       field.name,

@@ -1,8 +1,7 @@
 /** Reads `@computed`, which declares a property as the count, sum, average, minimum or maximum of a list. */
 import { hash } from 'node:crypto';
-import { Kind } from 'graphql';
-import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
+import type { ConstValueNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, givenValue, directiveFlag } from './type-nodes.ts';
 import { accumulatorPrefix } from '#server/graph/computed/accumulator.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type {
@@ -21,11 +20,8 @@ import { leafConditions } from '#server/graph/rules/logic.ts';
 import { revealedBy } from '#server/graph/rules/revealed.ts';
 import { entityTypeName, propertyName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
 import { inWords } from './in-words.ts';
-import { RuleWhere } from './rule-where.ts';
-import type { SchemaErrors } from './schema-errors.ts';
-
-/** With the stored names. */
-type Declared = Omit<Declarations, 'digest'>;
+import { readWhereOfList } from './rule-where.ts';
+import { fieldAt, associationOf, type SchemaContext } from './schema-context.ts';
 
 const kinds = ['count', 'sum', 'avg', 'min', 'max'] as const;
 type StatedKind = (typeof kinds)[number];
@@ -36,18 +32,17 @@ const forWritten = ['default', 'constraint'];
 class NotComputable extends Error {}
 
 /** The entity types, with the computations of their properties. */
-export function withComputed(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): Declared['entities'] {
-  const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
-  const reader = new ComputationReader(objects, declared, new RuleWhere(typeDefs, declared, null));
+export function withComputed(context: SchemaContext): Declarations['entities'] {
+  const { known, declared, errors } = context;
   const entities = new Map(declared.entities);
-  for (const object of objects)
+  for (const object of known.objects)
     for (const field of object.fields?.filter(isComputed) ?? [])
       try {
         // `typeNamed` remembers what it has found in a map, so it must not get the one that is being changed.
         const declaration = entities.get(typeNamed(declared.entities, object.name.value)?.type ?? '');
         const written = declaration && shownProperties(declaration.properties).get(field.name.value);
         if (!declaration || !written) throw new NotComputable('it is not a property of an entity');
-        const computed = reader.read({ object, field, type: declaration.type, property: written });
+        const computed = computationOf(context, { object, field, type: declaration.type, property: written });
         const property = {
           ...written,
           computed,
@@ -63,13 +58,12 @@ export function withComputed(typeDefs: DocumentNode, declared: Declared, errors:
   return entities;
 }
 
-function isComputed(field: FieldDefinitionNode): boolean {
+function isComputed(field: Pick<FieldDefinitionNode, 'directives'>): boolean {
   return directiveOf(field, 'computed') !== undefined;
 }
 
 function refuseRevealing(field: FieldDefinitionNode, revealed: readonly { readonly name: string }[]): void {
-  const flag = directiveValue(directiveOf(field, 'computed'), 'includeHidden');
-  if (revealed.length === 0 || (flag?.kind === Kind.BOOLEAN && flag.value)) return;
+  if (revealed.length === 0 || directiveFlag(directiveOf(field, 'computed'), 'includeHidden')) return;
   throw new NotComputable(
     `its value would tell of ${inWords(revealed.map(({ name }) => name))}, which rules may hide from those who read it: restrict it with @access(read:), or state includeHidden: true if that is intended`,
   );
@@ -93,120 +87,119 @@ interface Reading extends Source {
   readonly properties: readonly ListProperty[];
 }
 
-/** Its methods throw NotComputable. */
-class ComputationReader {
-  readonly #objects: readonly ObjectTypeDefinitionNode[];
-  readonly #declared: Declared;
-  readonly #where: RuleWhere;
-
-  constructor(objects: readonly ObjectTypeDefinitionNode[], declared: Declared, where: RuleWhere) {
-    this.#objects = objects;
-    this.#declared = declared;
-    this.#where = where;
-  }
-
-  read({ object, field, type, property }: ComputedField): Computation {
-    const directive = directiveOf(field, 'computed');
-    const [kind, another] = kinds.filter((each) => directiveText(directive, each) !== null);
-    if (kind === undefined || another !== undefined)
-      throw new NotComputable(
-        '@computed must state one of count, sum, avg, min and max, as in @computed(count: "reviews")',
-      );
-    const misplaced = forWritten.find((name) => directiveOf(field, name) !== undefined);
-    if (misplaced !== undefined) throw new NotComputable(`it has @${misplaced}, which is for values that are written`);
-    const [name = '', ...path] = (directiveText(directive, kind) ?? '').split('.');
-    const { list, node } = this.#listOf(object, name);
-    if (path.length !== (kind === 'count' ? 0 : 1))
-      throw new NotComputable(
-        kind === 'count'
-          ? `count takes only a list: "${name}"`
-          : `${kind} takes a list and one of its properties: "${name}.PROPERTY"`,
-      );
-    const source = kind === 'count' ? ones : this.#sourceOf(list, { kind, listName: name, name: path.join('') });
-    const reading = this.#readingOf(list, source, this.#conditionsOf(directive, node, list));
-    const members = this.#membersOf(list, name, reading);
-    refuseOtherType(property, kind, source.property);
-    const { where, followed, properties } = reading;
-    const determining = [kind, type, list.type, members, source.property?.name, source.property?.defaultValue];
-    const isPlain = where.length === 0 && kind !== 'min' && kind !== 'max';
-    // For stored data of 0.8.0: what it could compute keeps its key.
-    const more = isPlain ? [] : [where, properties.map(meaningOf)];
-    const key = accumulatorPrefix + hash('sha256', JSON.stringify([...determining, ...more]), 'base64url').slice(0, 12);
-    const ofList = { key, type, association: list.type };
-    if (kind === 'count' && isPlain) return { kind, ...ofList };
-    return { kind: kind === 'count' ? 'sum' : kind, ...ofList, ...source, where, followed, members };
-  }
-
-  #listOf(object: ObjectTypeDefinitionNode, name: string) {
-    const node = object.fields?.find((each) => each.name.value === name);
-    const stated = node && directiveText(directiveOf(node, 'association'), 'type');
-    const list = stated ? typeNamed(this.#declared.associations, stated) : undefined;
-    if (node !== undefined && list?.single === false) return { list, node };
-    throw new NotComputable(`${object.name.value} has no list of associations ${JSON.stringify(name)}`);
-  }
-
-  /** `listName` and `name`: as the directive states them. */
-  #sourceOf(list: AssociationDeclaration, stated: { kind: StatedKind; listName: string; name: string }): Source {
-    const { kind, listName, name } = stated;
-    const entity = this.#declared.entities.get(list.toType);
-    const ofAssociation = shownProperties(list.properties?.properties ?? new Map()).get(name);
-    const property = ofAssociation ?? listProperties(entity, null).get(name)?.property;
-    const member = entityTypeName(this.#declared, list.toType);
-    if (property === undefined)
-      throw new NotComputable(
-        typesIn(list.toType).length > 1
-          ? `${listName} has entities of several types, and its associations have no property ${name}`
-          : `neither ${member} nor the associations of ${listName} have a property ${name}`,
-      );
-    const takesTimes = kind === 'min' || kind === 'max';
-    if (property.list || !['Int', 'Float', ...(takesTimes ? ['DateTime'] : [])].includes(property.kind))
-      throw new NotComputable(`${name} is not an Int${takesTimes ? ', a Float or a DateTime' : ' or a Float'}`);
-    const fields = this.#objects.find((each) => each.name.value === member)?.fields ?? [];
-    if (ofAssociation === undefined && fields.some((field) => field.name.value === name && isComputed(field)))
-      throw new NotComputable(`${member}.${name} is computed itself`);
-    return { property, isOfAssociation: ofAssociation !== undefined };
-  }
-
-  #conditionsOf(directive: ConstDirectiveNode | undefined, node: FieldDefinitionNode, list: AssociationDeclaration) {
-    const value = directive && directiveValue(directive, 'where');
-    try {
-      return value === undefined || value.kind === Kind.NULL ? [] : this.#where.readOfList(value, node, list);
-    } catch (error) {
-      throw error instanceof GraphError ? new NotComputable(`its where is invalid: ${error.message}`) : error;
-    }
-  }
-
-  #readingOf(list: AssociationDeclaration, source: Source, where: Conditions): Reading {
-    const all = [...listProperties(this.#declared.entities.get(list.toType), list).values()];
-    const properties = source.property === null ? [] : [{ ...source, property: source.property }];
-    const followed: AssociationType[] = [];
-    for (const leaf of leafConditions(where))
-      if (leaf.kind === 'value') properties.push(...all.filter((each) => isAbout(leaf, each)));
-      else if (leaf.kind !== 'associated')
-        throw new NotComputable('its where has isMe, and the value is the same for everybody');
-      // Otherwise the change of one entity could change any number of others.
-      else if (leaf.newest !== 1 || leaf.where.length > 0)
-        throw new NotComputable(
-          'its where is about other entities: it may ask for the values of an entry, and whether it has a single association, as in { parent: null }',
-        );
-      else if (leaf.inverse === null)
-        throw new NotComputable('its where asks for an association without an inverse, which outlives its end');
-      else followed.push(leaf.association);
-    return { ...source, where, followed, properties };
-  }
-
-  #membersOf(list: AssociationDeclaration, listName: string, { properties, followed }: Reading): Summation['members'] {
-    const { inverse, toType: type } = list;
-    const own = properties.find(({ isOfAssociation }) => !isOfAssociation);
-    if (own === undefined && followed.length === 0) return null;
-    if (inverse !== null && this.#declared.associations.get(inverse)?.single === true) return { type, inverse };
-    // The change of one value could change any number of entities.
-    const member = entityTypeName(this.#declared, type);
-    const other = own === undefined ? '' : `, or make ${propertyName(own.property)} a property of the association`;
+/** Throws NotComputable, as do the functions that it calls. */
+function computationOf(context: SchemaContext, { object, field, type, property }: ComputedField): Computation {
+  const directive = directiveOf(field, 'computed');
+  const [kind, another] = kinds.filter((each) => directiveText(directive, each) !== null);
+  if (kind === undefined || another !== undefined)
     throw new NotComputable(
-      `a ${member} can be in any number of such lists: declare the inverse of ${listName} as a single association of ${member}${other}`,
+      '@computed must state one of count, sum, avg, min and max, as in @computed(count: "reviews")',
     );
+  const misplaced = forWritten.find((name) => directiveOf(field, name) !== undefined);
+  if (misplaced !== undefined) throw new NotComputable(`it has @${misplaced}, which is for values that are written`);
+  const [name = '', ...path] = (directiveText(directive, kind) ?? '').split('.');
+  const { list, node } = listOf(context, object, name);
+  if (path.length !== (kind === 'count' ? 0 : 1))
+    throw new NotComputable(
+      kind === 'count'
+        ? `count takes only a list: "${name}"`
+        : `${kind} takes a list and one of its properties: "${name}.PROPERTY"`,
+    );
+  const source = kind === 'count' ? ones : sourceOf(context, list, { kind, listName: name, name: path.join('') });
+  const reading = readingOf(context, list, source, conditionsOf(context, givenValue(directive, 'where'), node, list));
+  const members = membersOf(context, list, name, reading);
+  refuseOtherType(property, kind, source.property);
+  const { where, followed, properties } = reading;
+  const determining = [kind, type, list.type, members, source.property?.name, source.property?.defaultValue];
+  const isPlain = where.length === 0 && kind !== 'min' && kind !== 'max';
+  // For stored data of 0.8.0: what it could compute keeps its key.
+  const more = isPlain ? [] : [where, properties.map(meaningOf)];
+  const key = accumulatorPrefix + hash('sha256', JSON.stringify([...determining, ...more]), 'base64url').slice(0, 12);
+  const ofList = { key, type, association: list.type };
+  if (kind === 'count' && isPlain) return { kind, ...ofList };
+  return { kind: kind === 'count' ? 'sum' : kind, ...ofList, ...source, where, followed, members };
+}
+
+function listOf(context: SchemaContext, object: ObjectTypeDefinitionNode, name: string) {
+  const node = object.fields?.find((each) => each.name.value === name);
+  const list = associationOf(context.declared, node);
+  if (node !== undefined && list?.single === false) return { list, node };
+  throw new NotComputable(`${object.name.value} has no list of associations ${JSON.stringify(name)}`);
+}
+
+/** `listName` and `name`: as the directive states them. */
+function sourceOf(
+  context: SchemaContext,
+  list: AssociationDeclaration,
+  stated: { kind: StatedKind; listName: string; name: string },
+): Source {
+  const { kind, listName, name } = stated;
+  const entity = context.declared.entities.get(list.toType);
+  const ofAssociation = shownProperties(list.properties?.properties ?? new Map()).get(name);
+  const property = ofAssociation ?? listProperties(entity, null).get(name)?.property;
+  const member = entityTypeName(context.declared, list.toType);
+  if (property === undefined)
+    throw new NotComputable(
+      typesIn(list.toType).length > 1
+        ? `${listName} has entities of several types, and its associations have no property ${name}`
+        : `neither ${member} nor the associations of ${listName} have a property ${name}`,
+    );
+  const takesTimes = kind === 'min' || kind === 'max';
+  if (property.list || !['Int', 'Float', ...(takesTimes ? ['DateTime'] : [])].includes(property.kind))
+    throw new NotComputable(`${name} is not an Int${takesTimes ? ', a Float or a DateTime' : ' or a Float'}`);
+  if (ofAssociation === undefined && isComputed(fieldAt(context, list.toType, name) ?? {}))
+    throw new NotComputable(`${member}.${name} is computed itself`);
+  return { property, isOfAssociation: ofAssociation !== undefined };
+}
+
+function conditionsOf(
+  context: SchemaContext,
+  value: ConstValueNode | undefined,
+  node: FieldDefinitionNode,
+  list: AssociationDeclaration,
+) {
+  try {
+    return value === undefined ? [] : readWhereOfList(context, value, node, list);
+  } catch (error) {
+    throw error instanceof GraphError ? new NotComputable(`its where is invalid: ${error.message}`) : error;
   }
+}
+
+function readingOf(context: SchemaContext, list: AssociationDeclaration, source: Source, where: Conditions): Reading {
+  const all = [...listProperties(context.declared.entities.get(list.toType), list).values()];
+  const properties = source.property === null ? [] : [{ ...source, property: source.property }];
+  const followed: AssociationType[] = [];
+  for (const leaf of leafConditions(where))
+    if (leaf.kind === 'value') properties.push(...all.filter((each) => isAbout(leaf, each)));
+    else if (leaf.kind !== 'associated')
+      throw new NotComputable('its where has isMe, and the value is the same for everybody');
+    // Otherwise the change of one entity could change any number of others.
+    else if (leaf.newest !== 1 || leaf.where.length > 0)
+      throw new NotComputable(
+        'its where is about other entities: it may ask for the values of an entry, and whether it has a single association, as in { parent: null }',
+      );
+    else if (leaf.inverse === null)
+      throw new NotComputable('its where asks for an association without an inverse, which outlives its end');
+    else followed.push(leaf.association);
+  return { ...source, where, followed, properties };
+}
+
+function membersOf(
+  context: SchemaContext,
+  list: AssociationDeclaration,
+  listName: string,
+  { properties, followed }: Reading,
+): Summation['members'] {
+  const { inverse, toType: type } = list;
+  const own = properties.find(({ isOfAssociation }) => !isOfAssociation);
+  if (own === undefined && followed.length === 0) return null;
+  if (inverse !== null && context.declared.associations.get(inverse)?.single === true) return { type, inverse };
+  // The change of one value could change any number of entities.
+  const member = entityTypeName(context.declared, type);
+  const other = own === undefined ? '' : `, or make ${propertyName(own.property)} a property of the association`;
+  throw new NotComputable(
+    `a ${member} can be in any number of such lists: declare the inverse of ${listName} as a single association of ${member}${other}`,
+  );
 }
 
 const ones: Source = { property: null, isOfAssociation: false };

@@ -1,8 +1,7 @@
 import { Kind, print, valueFromASTUntyped } from 'graphql';
-import type { ASTNode, ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { memberTypes } from './expand-interfaces.ts';
+import type { ASTNode, ConstDirectiveNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { builtInName } from './later-files.ts';
-import { directiveOf, namedType, itemOf, directiveValue, isEntityType, isRequired } from './type-nodes.ts';
+import { directiveOf, namedType, itemOf, directiveValue, isEntityType, isRequired, givenValue } from './type-nodes.ts';
 import {
   isLongProperty,
   propertyKinds,
@@ -24,6 +23,7 @@ import { stringCharactersMax } from '#server/graph/limits.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
 import { withConstraint } from './property-constraint.ts';
 import type { SchemaErrors } from './schema-errors.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /** Reads the entity types, their properties and their associations from the directives. It continues after an error, so that all are found. */
 export class DeclarationReader {
@@ -31,36 +31,22 @@ export class DeclarationReader {
   readonly builtIn = new Set<ASTNode>();
   readonly #errors: SchemaErrors;
   readonly #scalars: ReadonlyMap<string, ReferenceScalar>;
-  readonly #objects = new Map<string, ObjectTypeDefinitionNode>();
-  readonly #typeNames = new Set<string>(propertyKinds);
-  /** The types that each union and interface stands for. */
-  readonly #members: ReadonlyMap<string, readonly string[]>;
-  /** The names that each enum allows, in the order of their declaration. */
-  readonly #enums = new Map<string, string[]>();
+  readonly #known: KnownDefinitions;
   /** The fields of the interface Entity, which the expansion has added to every @entity type. */
-  #entityFields: ReadonlyMap<string, FieldDefinitionNode> = new Map();
+  readonly #entityFields: ReadonlyMap<string, FieldDefinitionNode>;
 
-  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, errors: SchemaErrors) {
+  constructor(known: KnownDefinitions, scalars: ReadonlyMap<string, ReferenceScalar>, errors: SchemaErrors) {
     this.#scalars = scalars;
     this.#errors = errors;
-    this.#members = memberTypes(typeDefs.definitions);
-    for (const definition of typeDefs.definitions) {
-      if ('name' in definition && definition.name) this.#typeNames.add(definition.name.value);
-      if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) this.#objects.set(definition.name.value, definition);
-      if (definition.kind === Kind.ENUM_TYPE_DEFINITION || definition.kind === Kind.ENUM_TYPE_EXTENSION) {
-        const values = definition.values?.map(({ name }) => name.value) ?? [];
-        this.#enums.set(definition.name.value, [...(this.#enums.get(definition.name.value) ?? []), ...values]);
-      }
-      if (definition.kind === Kind.INTERFACE_TYPE_DEFINITION && definition.name.value === 'Entity')
-        this.#entityFields = new Map(definition.fields?.map((field) => [field.name.value, field]));
-    }
+    this.#known = known;
+    this.#entityFields = new Map(known.interface('Entity')?.fields?.map((field) => [field.name.value, field]));
   }
 
   /** The declarations, with the names in the schema and not the stored ones. */
   read(): Pick<Declarations, 'entities' | 'associations'> {
     const entities = new Map<string, EntityDeclaration>();
     const claims: AssociationClaim[] = [];
-    for (const object of this.#objects.values()) {
+    for (const object of this.#known.objects) {
       const directive = directiveOf(object, 'entity');
       if (directive === undefined) continue;
       this.#checkNames(object);
@@ -155,16 +141,16 @@ export class DeclarationReader {
   #propertyOf(field: FieldDefinitionNode): PropertyDeclaration | null {
     const name = field.name.value;
     const type = namedType(field.type).name.value;
-    const values = this.#enums.get(type);
-    const scalar = this.#objects.has(type) ? null : builtInName(type);
+    const values = this.#known.valuesOf(type);
+    const scalar = this.#known.object(type) ? null : builtInName(type);
     const kinds = [...propertyKinds, ...this.#scalars.keys()];
     const kind = values === undefined ? kinds.find((known) => known === scalar) : 'String';
     if (kind === undefined) {
       // GraphQL itself already reports types that are not declared.
-      const advice = this.#isEntity(type)
+      const advice = isEntityType(this.#known.object(type))
         ? 'only an entity can lead to another one'
         : `a property must be an enum or one of ${kinds.join(', ')}`;
-      if (this.#typeNames.has(type)) this.#errors.add(field, `${name} is of type ${type}; ${advice}`);
+      if (this.#known.has(type)) this.#errors.add(field, `${name} is of type ${type}; ${advice}`);
       return null;
     }
     const item = itemOf(field.type);
@@ -219,13 +205,13 @@ export class DeclarationReader {
       this.#errors.add(field, `${name} cannot have an index, since it is an association`);
     const named = namedType(field.type).name.value;
     // The expansion has turned lists into connections. The type of `nodes` is the item type of the original list.
-    const nodes = this.#objects.get(named)?.fields?.find((inner) => inner.name.value === 'nodes');
+    const nodes = this.#known.field(named, 'nodes');
     const toType = nodes === undefined ? named : namedType(nodes.type).name.value;
-    const targets = this.#members.get(toType) ?? [toType];
-    const wrong = targets.find((target) => !this.#isEntity(target));
+    const targets = this.#known.typesOf(toType);
+    const wrong = targets.find((target) => !isEntityType(this.#known.object(target)));
     if (wrong !== undefined || targets.length === 0) {
       const reason = wrong === toType || wrong === undefined ? 'which is' : `and ${wrong} among it is`;
-      if (this.#typeNames.has(toType))
+      if (this.#known.has(toType) || this.#known.isLeaf(toType))
         this.#errors.add(field, `${name} leads to ${toType}, ${reason} not an @entity type`);
       return [];
     }
@@ -241,16 +227,12 @@ export class DeclarationReader {
     return [{ ...claim, ...rulesOf(claim, directive, this.#errors), ...(properties && { properties }) }];
   }
 
-  #isEntity(type: string): boolean {
-    return isEntityType(this.#objects.get(type));
-  }
-
   /** The properties of the field's associations, from the object type that its directive names; null if it names none. */
   #associationProperties(field: FieldDefinitionNode, directive: ConstDirectiveNode): DeclaredProperties | null {
     const type = this.#textArgument(directive, 'properties');
     if (type === null) return null;
-    const object = this.#objects.get(type);
-    if (object === undefined || this.#isEntity(type)) {
+    const object = this.#known.object(type);
+    if (object === undefined || directiveOf(object, 'entity') !== undefined) {
       this.#errors.add(
         field,
         `properties of ${field.name.value} must name an object type without @entity, not ${type}`,
@@ -278,8 +260,8 @@ export class DeclarationReader {
   }
 
   #textArgument(directive: ConstDirectiveNode, name: string): string | null {
-    const value = directiveValue(directive, name);
-    if (value === undefined || value.kind === Kind.NULL) return null;
+    const value = givenValue(directive, name);
+    if (value === undefined) return null;
     if (value.kind === Kind.STRING) return value.value;
     this.#errors.add(directive, `${name} of @${directive.name.value} must be a string`);
     return null;
@@ -306,8 +288,8 @@ function withSearch(
 const searchWeightMax = 100;
 
 function weightIn(search: ConstDirectiveNode, errors: SchemaErrors): Pick<PropertyDeclaration, 'searchWeight'> {
-  const stated = directiveValue(search, 'weight');
-  if (stated === undefined || stated.kind === Kind.NULL) return {};
+  const stated = givenValue(search, 'weight');
+  if (stated === undefined) return {};
   const searchWeight = stated.kind === Kind.INT ? Number(stated.value) : 0;
   if (searchWeight < 1 || searchWeight > searchWeightMax)
     errors.add(stated, `the weight of @search must be a whole number from 1 to ${searchWeightMax}`);

@@ -13,7 +13,7 @@ import { listText } from '#server/graph/combinations.ts';
 import { derivedName, inverseName } from '#server/graph/derived-names.ts';
 import { associationEnds, isSymmetric, namedEnds, pathOf, statedName } from './association-ends.ts';
 import type { End, Report } from './association-ends.ts';
-import { accessOf, directiveOf, directiveText, directiveValue, itemOf, locatedAt, locationOf } from './type-nodes.ts';
+import { directiveOf, directiveText, itemOf, locatedAt, locationOf, givenValue, accessOf } from './type-nodes.ts';
 
 interface Names {
   readonly type: string;
@@ -83,8 +83,7 @@ export function expandAssociations(
 function checkArguments(end: End, report: Report): void {
   const { field, isLong, of, owners } = end;
   const name = field.name.value;
-  const has = (argument: string): boolean =>
-    (directiveValue(directiveOf(field, 'association'), argument)?.kind ?? Kind.NULL) !== Kind.NULL;
+  const has = (argument: string): boolean => givenValue(directiveOf(field, 'association'), argument) !== undefined;
   const was = directiveOf(field, 'was');
   if (has('of') && (isLong || has('inverse')))
     report(end, `${name} has of, and gets its names from that field: leave type and inverse out`);

@@ -2,13 +2,11 @@
  * Turns the short form of the sources into the schema that clients see: a type with `@entity` gets the fields of `Entity`, and a list
  * of associations becomes a connection with its arguments, edge and connection types. Extensions are merged into what they extend.
  */
-import { GraphQLError, Kind, parse, isTypeExtensionNode } from 'graphql';
+import { GraphQLError, Kind, isTypeDefinitionNode, isTypeExtensionNode } from 'graphql';
 import type {
   DefinitionNode,
   DocumentNode,
   FieldDefinitionNode,
-  InputObjectTypeDefinitionNode,
-  InputValueDefinitionNode,
   InterfaceTypeDefinitionNode,
   Location,
   ObjectTypeDefinitionNode,
@@ -25,6 +23,7 @@ import { listFilters } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 import { countBeforeField, pagingArguments } from './typed/paging-texts.ts';
 import { expandThroughLists } from './typed/through-lists.ts';
+import { definitionsFrom, argumentsFrom } from './typed/generated-nodes.ts';
 
 /** The lists that clients can read, by connection type, each with a location for the errors in the types that are generated for it. */
 type Lists = Map<string, ListTypes & { readonly location: Location | undefined }>;
@@ -49,14 +48,16 @@ export function expandEntities(document: DocumentNode, listener = throwing): Doc
   const expanded = known.all.map((definition) =>
     isEntityType(definition) ? expandEntity({ entity: definition, entityInterface, known, lists }) : definition,
   );
-  const generated: ObjectTypeDefinitionNode[] = [];
-  const filters = new Map<string, InputObjectTypeDefinitionNode>();
-  for (const { location, ...types } of lists.values()) {
-    if (!known.has(types.connection)) generated.push(locatedAt(location, connectionType(types)));
-    if (!known.has(types.edge)) generated.push(locatedAt(location, edgeType(types)));
-    for (const input of listFilters(types, known).definitions)
-      if (!known.has(input.name.value)) filters.set(input.name.value, locatedAt(location, input));
-  }
+  const listed = [...lists.values()].map(({ location, ...types }) => {
+    const at = (definitions: readonly DefinitionNode[]) =>
+      definitions
+        .filter(isTypeDefinitionNode)
+        .filter(({ name }) => !known.has(name.value))
+        .map((each) => locatedAt(location, each));
+    return { types: at(definitionsFrom(listText(types))), filters: at(listFilters(types, known).definitions) };
+  });
+  const generated = listed.flatMap(({ types }) => types);
+  const filters = new Map(listed.flatMap((each) => each.filters).map((input) => [input.name.value, input]));
   const all = expandThroughLists([...expanded, ...generated, ...filters.values()], connectionArguments);
   return { kind: Kind.DOCUMENT, definitions: expandInterfaces(all, entityInterface) };
 }
@@ -81,8 +82,9 @@ function expandEntity(options: {
   const associations = own.flatMap((field) => {
     if (isProperty(field)) return [];
     const list = listTypesOf(entity, field, known);
+    if (list !== null) addList(lists, list, namedType(field.type).loc);
     return [
-      expandAssociation(field, { types: list, known, lists }),
+      list === null ? field : asConnection(field, list, known),
       ...aggregateOfList(entity, field, { list, known }),
       ...propertiesOfSingle(entity, field, known),
     ];
@@ -99,17 +101,8 @@ function expandEntity(options: {
   };
 }
 
-/** `friends: [User!]!` becomes `friends(first: …): UserConnection`; one that is not a list stays as it is. */
-function expandAssociation(
-  field: FieldDefinitionNode,
-  {
-    types,
-    known,
-    lists,
-  }: { readonly types: ListTypes | null; readonly known: KnownDefinitions; readonly lists: Lists },
-): FieldDefinitionNode {
-  if (types === null) return field;
-  addList(lists, types, namedType(field.type).loc);
+/** `friends: [User!]!` becomes `friends(first: …): UserConnection`. */
+function asConnection(field: FieldDefinitionNode, types: ListTypes, known: KnownDefinitions): FieldDefinitionNode {
   return {
     ...field,
     arguments: [...connectionArguments, ...listFilters(types, known).arguments],
@@ -163,17 +156,18 @@ function joined(definition: DefinitionLists, extension: DefinitionLists): Defini
 }
 
 /** The arguments of every association list. */
-const connectionArguments: readonly InputValueDefinitionNode[] =
-  objectType(`type Arguments { list(
+const connectionArguments = argumentsFrom(`
     ${pagingArguments}
     "Only associations with this time or a later one."
     since: DateTime
     "Only associations with an earlier time."
-    until: DateTime
-  ): Int }`).fields?.[0]?.arguments ?? [];
+    until: DateTime`);
 
-function connectionType({ target, connection, edge }: ListTypes): ObjectTypeDefinitionNode {
-  return objectType(`
+/** The connection type and the edge type of a list. */
+function listText({ target, connection, edge, properties }: ListTypes): string {
+  // Only lists of associations have declared properties.
+  const others = (text: string): string => (properties === null ? text : '');
+  return `
     "A page of a list of ${target}."
     type ${connection} {
       "The number of entries in all pages. That of a list without conditions is stored, so it costs no more for long lists."
@@ -185,13 +179,7 @@ function connectionType({ target, connection, edge }: ListTypes): ObjectTypeDefi
       nodes: [${target}]!
       "The position of this page in the list."
       pageInfo: PageInfo!
-    }`);
-}
-
-function edgeType({ target, edge, properties }: ListTypes): ObjectTypeDefinitionNode {
-  // Only lists of associations have declared properties.
-  const others = (text: string): string => (properties === null ? text : '');
-  return objectType(`
+    }
     "A ${target} with its position in the list."
     type ${edge} {
       "The cursor of this position, for \`after\`."
@@ -202,11 +190,5 @@ function edgeType({ target, edge, properties }: ListTypes): ObjectTypeDefinition
       time: DateTime!
       "The properties of the association.${others(' Empty in other lists.')}"
       properties: ${properties ?? 'JSONObject'}!
-    }`);
-}
-
-function objectType(source: string): ObjectTypeDefinitionNode {
-  const definition = parse(source, { noLocation: true }).definitions[0];
-  if (definition?.kind !== Kind.OBJECT_TYPE_DEFINITION) throw new Error(`Not an object type: ${source}`);
-  return definition;
+    }`;
 }

@@ -1,13 +1,14 @@
 /** What `where` can ask of the entities of a list, from the schema and the declarations. `typed/filters.ts` makes the inputs for it. */
 import { isInterfaceType, isObjectType, type FieldDefinitionNode, type GraphQLSchema } from 'graphql';
-import { directiveOf, directiveText } from './type-nodes.ts';
+import { directiveOf } from './type-nodes.ts';
 import { operatorName, operators } from '#schema/logical-operators.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { entityTypeName, shownProperties } from '#server/graph/schema-names.ts';
 import { ThroughConditions } from '#server/graph/query/through-conditions.ts';
 import { listProperties, type Filterable, type Meaning } from '#server/graph/query/where.ts';
+import { associationOf } from './schema-context.ts';
 
 interface FilterContext extends Pick<Filterable, 'isComputed'> {
   /** They are incomplete while the schema is read. Conditions can then name no field with `@through`. */
@@ -37,8 +38,7 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
     if (operator !== undefined) return { kind: operator };
     if (name === 'id') return { kind: 'id', idOf: (id) => context.idOf(id, type) };
     if (directiveOf(fieldOf(shown, name) ?? {}, 'through') !== undefined) return throughMeaning(context, type, name);
-    const stated = directiveText(directiveOf(fieldOf(shown, name) ?? {}, 'association'), 'type');
-    const declaration = stated === null ? undefined : typeNamed(declarations.associations, stated);
+    const declaration = associationOf(declarations, fieldOf(shown, name));
     if (declaration === undefined) throw new GraphError('BAD_INPUT', `there is no property ${name}`);
     const { inverse, toType } = declaration;
     return {

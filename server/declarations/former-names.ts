@@ -1,7 +1,7 @@
 /** Reads `@was`, which states the former name of a type, property or enum value. Data is still stored under that name. */
 import { Kind } from 'graphql';
-import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType, locationOf } from './type-nodes.ts';
+import type { ConstDirectiveNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, namedType, locationOf, directivesOf, associationTypeOf } from './type-nodes.ts';
 import { joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type {
   Declarations,
@@ -12,6 +12,8 @@ import type {
 import { inverseName, isDerivedName } from '#server/graph/derived-names.ts';
 import { storedValue } from '#server/graph/schema-names.ts';
 import type { SchemaErrors } from './schema-errors.ts';
+import type { SchemaContext } from './schema-context.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /** Maps present names to former names, for one kind, such as entity types. */
 export type FormerNames = ReadonlyMap<string, string>;
@@ -35,11 +37,16 @@ interface Named {
 }
 
 /** `declared`: with the names in the schema, not the stored ones. */
-export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): AllFormerNames {
+export function formerNamesIn(
+  { objects, all }: KnownDefinitions,
+  declared: Declared,
+  errors: SchemaErrors,
+): AllFormerNames {
   const read = (named: readonly Named[], within = ''): FormerNames => checkedNames(named, within, errors);
-  const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const enums = new Map(
-    [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, errors)]),
+    all
+      .filter((definition) => definition.kind === Kind.ENUM_TYPE_DEFINITION)
+      .map(({ name, values = [] }) => [name.value, read(values.map(namedNode), `${name.value}.`)]),
   );
   const entities = read(objects.flatMap((object) => entityName(object, declared, errors)));
   const properties = new Map<string, FormerNames>();
@@ -59,11 +66,10 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
 }
 
 /** Reads `@abandon`, the opposite of `@was`, and `@open`: the effects on stored data that the schema accepts. */
-export function acceptedIn(typeDefs: DocumentNode, errors: SchemaErrors): Pick<Declarations, 'abandoned' | 'opened'> {
+export function acceptedIn({ known, errors }: SchemaContext): Pick<Declarations, 'abandoned' | 'opened'> {
   const stated = (name: string, examples: Readonly<Record<string, string>>): readonly string[] =>
-    typeDefs.definitions
-      .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
-      .flatMap(({ directives = [] }) => directives.filter((each) => each.name.value === name))
+    known.schemas
+      .flatMap((schema) => directivesOf(schema, name))
       .map((directive) => {
         const texts = Object.entries(examples).map(([argument, example]) => {
           const text = directiveText(directive, argument);
@@ -137,7 +143,7 @@ function refuseOthers(type: string, field: FieldDefinitionNode, errors: SchemaEr
 function associationNames(objects: readonly ObjectTypeDefinitionNode[], { associations }: Declared): readonly Named[] {
   const stated = new Map<string, ConstDirectiveNode | undefined>();
   for (const field of objects.flatMap(({ fields = [] }) => fields)) {
-    const type = directiveText(directiveOf(field, 'association'), 'type');
+    const type = associationTypeOf(field);
     if (type !== null) stated.set(type, stated.get(type) ?? directiveOf(field, 'was'));
   }
   return [...associations.values()].map(({ type: name, inverse, field }) => {
@@ -147,16 +153,6 @@ function associationNames(objects: readonly ObjectTypeDefinitionNode[], { associ
     if (isDerivedName(was)) return { name, directive, derived: follows ? inverseName(was) : was };
     return { name, directive: follows ? undefined : directive };
   });
-}
-
-function valuesByEnum({ definitions }: DocumentNode): ReadonlyMap<string, readonly Named[]> {
-  const values = new Map<string, readonly Named[]>();
-  for (const definition of definitions) {
-    if (definition.kind !== Kind.ENUM_TYPE_DEFINITION && definition.kind !== Kind.ENUM_TYPE_EXTENSION) continue;
-    const type = definition.name.value;
-    values.set(type, [...(values.get(type) ?? []), ...(definition.values ?? []).map(namedNode)]);
-  }
-  return values;
 }
 
 function namedNode(node: Parameters<typeof directiveOf>[0] & { readonly name: { readonly value: string } }): Named {

@@ -1,10 +1,10 @@
-import type { DocumentNode, NameNode } from 'graphql';
+import type { NameNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { isBuiltIn } from './later-files.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf } from './type-nodes.ts';
-import { KnownDefinitions } from './typed/known-definitions.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /** A field of Query or Mutation that a function of the app answers. */
 export interface FunctionField {
@@ -15,8 +15,7 @@ export interface FunctionField {
 }
 
 /** `calls`: the names of the fields, without their type. */
-export function functionFieldsIn({ definitions }: DocumentNode, calls: readonly string[]): readonly FunctionField[] {
-  const known = new KnownDefinitions(definitions);
+export function functionFieldsIn(known: KnownDefinitions, calls: readonly string[]): readonly FunctionField[] {
   return ['Query', 'Mutation'].flatMap((type) =>
     (known.object(type)?.fields ?? [])
       .filter((field) => calls.includes(field.name.value) && !isBuiltIn(field))

@@ -1,6 +1,6 @@
 import type { ObjectTypeDefinitionNode } from 'graphql';
 import { inverseName, isDerivedName, isInverseName } from '#server/graph/derived-names.ts';
-import { directiveOf, directiveText } from './type-nodes.ts';
+import { directiveOf, directiveText, associationTypeOf } from './type-nodes.ts';
 
 /** The lists that a client must query to see all entities of a type, and their associations. Each association is listed at one of its ends. */
 export interface EntityOutline {
@@ -48,7 +48,7 @@ export interface AssociationField {
 export function associationFields(entity: ObjectTypeDefinitionNode): readonly AssociationField[] {
   return (entity.fields ?? []).flatMap((field) => {
     const directive = directiveOf(field, 'association');
-    const type = directiveText(directive, 'type');
+    const type = associationTypeOf(field);
     if (type === null) return [];
     const isList = (field.arguments ?? []).some((argument) => argument.name.value === 'first');
     return [{ field: field.name.value, type, inverse: directiveText(directive, 'inverse'), isList }];

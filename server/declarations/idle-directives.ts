@@ -1,12 +1,20 @@
 /** Finds the directives of an app that stand where they have no effect. Those on which data or its secrecy would rely are errors. */
 import { isTypeDefinitionNode, Kind, print, TokenKind } from 'graphql';
-import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, InputObjectTypeDefinitionNode } from 'graphql';
+import type { ConstDirectiveNode, FieldDefinitionNode, InputObjectTypeDefinitionNode } from 'graphql';
 import type { InterfaceTypeDefinitionNode, ObjectTypeDefinitionNode, Source, TypeDefinitionNode } from 'graphql';
 import { inputConstraintProblem } from './property-constraint.ts';
 import type { SchemaErrors } from './schema-errors.ts';
-import { directiveOf, directiveText, directiveValue, isEntityType, locationOf, namedType } from './type-nodes.ts';
+import {
+  directiveOf,
+  directiveText,
+  directiveValue,
+  isEntityType,
+  locationOf,
+  namedType,
+  associationTypeOf,
+} from './type-nodes.ts';
 import { associationProperties } from './typed/association-properties.ts';
-import { KnownDefinitions } from './typed/known-definitions.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /** The kinds of fields, each in words and with the directives that are read there. */
 const places = {
@@ -29,21 +37,19 @@ interface IdleOptions {
   readonly errors: SchemaErrors;
 }
 
-export function reportIdleDirectives(typeDefs: DocumentNode, options: IdleOptions): void {
-  if (options.sources.size > 0) new IdleDirectives(typeDefs, options).check();
+export function reportIdleDirectives(known: KnownDefinitions, options: IdleOptions): void {
+  if (options.sources.size > 0) new IdleDirectives(known, options).check();
 }
 
 class IdleDirectives {
   readonly #options: IdleOptions;
   readonly #known: KnownDefinitions;
-  readonly #objects: readonly ObjectTypeDefinitionNode[];
   /** The directives of Instaface, with the names of their Boolean arguments. */
   readonly #builtIn = new Map<string, readonly string[]>();
 
-  constructor({ definitions }: DocumentNode, options: IdleOptions) {
+  constructor(known: KnownDefinitions, options: IdleOptions) {
     this.#options = options;
-    this.#known = new KnownDefinitions(definitions);
-    this.#objects = definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION);
+    this.#known = known;
   }
 
   check(): void {
@@ -70,7 +76,7 @@ class IdleDirectives {
         (field) => namedType(field.type).name.value === type.name.value && this.#isRead('was', object, field),
       );
     for (const directive of (type.values ?? []).flatMap((value) => this.#writtenAt(value)))
-      if (!this.#objects.some(isStored)) this.#report(directive, `no property has the type ${type.name.value}`);
+      if (!this.#known.objects.some(isStored)) this.#report(directive, `no property has the type ${type.name.value}`);
   }
 
   #checkField(object: ObjectTypeDefinitionNode, field: FieldDefinitionNode): void {
@@ -116,16 +122,14 @@ class IdleDirectives {
   }
 
   #checkInterface({ name, fields = [] }: InterfaceTypeDefinitionNode): void {
-    const members = this.#objects.filter(({ interfaces }) =>
-      interfaces?.some((each) => each.name.value === name.value),
-    );
+    const members = this.#known.typesOf(name.value).filter((type) => type !== name.value);
     for (const field of fields)
       for (const directive of this.#writtenAt(field)) {
         if (members.length === 0) this.#report(directive, `no type implements ${name.value}`);
         for (const member of members) {
-          const own = this.#known.field(member.name.value, field.name.value);
+          const own = this.#known.field(member, field.name.value);
           if (own === undefined || own.directives?.some((each) => includes(each, directive))) continue;
-          const path = `${member.name.value}.${field.name.value}`;
+          const path = `${member}.${field.name.value}`;
           this.#options.errors.warn(
             own,
             `${path} replaces the ${print(directive)} of its interface ${name.value} (${locationOf(directive)})`,
@@ -154,13 +158,13 @@ class IdleDirectives {
         for (const { type } of this.#known.input(each)?.fields ?? []) reached.add(namedType(type).name.value);
       return reached.has(input);
     };
-    return this.#objects.flatMap(({ fields = [] }) => fields.filter(takes).map(({ name }) => name.value));
+    return this.#known.objects.flatMap(({ fields = [] }) => fields.filter(takes).map(({ name }) => name.value));
   }
 
   /** Several types may declare one association type, which has one former name. */
   #checkRenamedAssociations(): void {
-    const fields = this.#objects.flatMap((object) => object.fields ?? []);
-    for (const [type, same] of Map.groupBy(fields, (each) => directiveText(directiveOf(each, 'association'), 'type'))) {
+    const fields = this.#known.objects.flatMap((object) => object.fields ?? []);
+    for (const [type, same] of Map.groupBy(fields, associationTypeOf)) {
       const [first, ...others] = same.flatMap((field) => directiveOf(field, 'was') ?? []);
       if (type === null || first === undefined) continue;
       for (const other of others)

@@ -16,9 +16,9 @@ import { clauseKey } from './digest.ts';
 import { inWords } from './in-words.ts';
 import { builtInRights } from './named-rights.ts';
 import { withKey } from './read-callers.ts';
-import { onlyGrants, type Inheritance, type RuleContext } from './rule-paths.ts';
-import type { SchemaErrors } from './schema-errors.ts';
+import { onlyGrants, type Inheritance } from './rule-paths.ts';
 import { Stated, type StatedClause, type StatedRule } from './stated-rules.ts';
+import type { SchemaContext } from './schema-context.ts';
 
 /** The most clauses that one text may stand for, and their conditions together. Each is checked for every entity. */
 const clausesMax = 200;
@@ -43,11 +43,10 @@ interface Use {
   readonly depth: number;
 }
 
-interface ExpanderOptions extends RuleContext {
+interface ExpanderOptions extends SchemaContext {
   readonly types: ReadonlyMap<string, Stated>;
   /** The statements of `@right`, by type and name. */
   readonly named: ReadonlyMap<string, ReadonlyMap<string, Stated>>;
-  readonly errors: SchemaErrors;
 }
 
 /** Its message continues the text of the grant. */

@@ -1,12 +1,10 @@
 /** Finds the directives `@right`, and checks their names. Their paths and conditions are read as those of `@access` are. */
-import { Kind, type ConstDirectiveNode, type DocumentNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { Kind, type ConstDirectiveNode, type ObjectTypeDefinitionNode } from 'graphql';
 import { associationRights, entityRights } from '#server/graph/rules/access-rules.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
-import type { RuleContext } from './rule-paths.ts';
-import type { SchemaErrors } from './schema-errors.ts';
-import { directiveText, directiveValue } from './type-nodes.ts';
+import { directiveText, directiveValue, directivesOf } from './type-nodes.ts';
 import { allOperations } from './typed/entity-operations.ts';
-import { KnownDefinitions } from './typed/known-definitions.ts';
+import type { SchemaContext } from './schema-context.ts';
 
 /** One directive `@right` at one entity type. That of an interface counts at each type that implements it. */
 export interface RightStatement {
@@ -17,22 +15,17 @@ export interface RightStatement {
   readonly name: string;
 }
 
-interface RightOptions extends Pick<RuleContext, 'declared' | 'objects'> {
-  readonly errors: SchemaErrors;
-}
-
 /** The arguments of `@access`. */
 export const builtInRights: ReadonlySet<string> = new Set([...entityRights, ...associationRights, 'write', 'call']);
 
-export function statementsOfRights(typeDefs: DocumentNode, options: RightOptions): readonly RightStatement[] {
-  const { declared, objects, errors } = options;
-  const known = new KnownDefinitions(typeDefs.definitions);
-  const stated = [...objects.values()].flatMap((object) => {
+export function statementsOfRights({ known, declared, errors }: SchemaContext): readonly RightStatement[] {
+  const stated = known.objects.flatMap((object) => {
     const interfaces = (object.interfaces ?? []).flatMap(({ name }) => known.interface(name.value) ?? []);
-    return [...interfaces, object].flatMap(rightsAt).map((directive) => ({ directive, object }));
+    const directives = [...interfaces, object].flatMap((each) => directivesOf(each, 'right'));
+    return directives.map((directive) => ({ directive, object }));
   });
   for (const each of known.all.filter((definition) => definition.kind === Kind.INTERFACE_TYPE_DEFINITION))
-    for (const directive of rightsAt(each))
+    for (const directive of directivesOf(each, 'right'))
       if (!stated.some((statement) => statement.directive === directive))
         errors.warn(directive, `@right has no effect, since no type implements ${each.name.value}`);
   if (stated.length === 0) return [];
@@ -47,10 +40,6 @@ export function statementsOfRights(typeDefs: DocumentNode, options: RightOptions
     if (problem !== null) errors.add(directive, problem);
     return type === undefined || problem !== null ? [] : { directive, object, type, name };
   });
-}
-
-function rightsAt({ directives = [] }: Pick<ObjectTypeDefinitionNode, 'directives'>): readonly ConstDirectiveNode[] {
-  return directives.filter(({ name }) => name.value === 'right');
 }
 
 /** `mutations`: those that `graph.may` tries. It takes their names where it takes that of a right. */

@@ -1,11 +1,13 @@
 /** Reads the steps of a path, such as `memberships(role: ADMIN).person`. Rules and `@through` spell them alike. */
 import { GraphQLError, Kind, parseConstValue } from 'graphql';
-import type { ConstObjectFieldNode, ConstValueNode, ObjectTypeDefinitionNode } from 'graphql';
-import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
+import type { ConstObjectFieldNode, ConstValueNode } from 'graphql';
+import { isOneOf, typesIn, type AssociationDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
-import type { RuleWhere } from './rule-where.ts';
+import { itemsOf } from './type-nodes.ts';
+import type { SchemaContext } from './schema-context.ts';
+import { readWhere } from './rule-where.ts';
 
 export interface WrittenStep {
   /** All of the step, with its conditions. */
@@ -15,13 +17,6 @@ export interface WrittenStep {
   readonly isRepeated: boolean;
   /** What stands in the parentheses. Undefined if the step has none. */
   readonly conditions: string | undefined;
-}
-
-export interface StepOptions {
-  /** With the stored names. */
-  readonly declared: Pick<Declarations, 'entities' | 'associations'>;
-  readonly objects: ReadonlyMap<string, ObjectTypeDefinitionNode>;
-  readonly where: RuleWhere;
 }
 
 /** A name, perhaps with conditions in parentheses, and the dot that follows. */
@@ -43,7 +38,7 @@ export function writtenSteps(path: string): readonly WrittenStep[] | null {
 export function whyNotRepeatable(
   { name }: WrittenStep,
   { fromType, toType }: AssociationDeclaration,
-  declared: StepOptions['declared'],
+  declared: SchemaContext['declared'],
 ): string | null {
   if (typesIn(toType).some((end) => isOneOf(fromType, end))) return null;
   return `repeats ${name}, which leads to a ${entityTypeName(declared, toType)} and cannot go on from there`;
@@ -53,19 +48,18 @@ export function whyNotRepeatable(
 export function conditionsOfStep(
   { name, conditions }: WrittenStep,
   type: string,
-  options: StepOptions,
+  context: SchemaContext,
 ): Conditions | string {
-  const where = conditions === undefined ? [] : conditionsIn(conditions, type, options);
+  const where = conditions === undefined ? [] : conditionsIn(conditions, type, context);
   return typeof where === 'string' ? `has invalid conditions at ${name}: ${where}` : where;
 }
 
-function conditionsIn(text: string, type: string, { declared, objects, where }: StepOptions): Conditions | string {
-  const object = declared.entities.has(type) ? objects.get(entityTypeName(declared, type)) : undefined;
-  if (object === undefined) return 'it leads to several types, which have no conditions in common';
+function conditionsIn(text: string, type: string, context: SchemaContext): Conditions | string {
+  if (!context.declared.entities.has(type)) return 'it leads to several types, which have no conditions in common';
   try {
     const value = parseConstValue(`{${text}}`);
     const fields = value.kind === Kind.OBJECT ? value.fields.map(withOperator) : [];
-    return where.read({ kind: Kind.OBJECT, fields }, object, type);
+    return readWhere(context, { kind: Kind.OBJECT, fields }, type);
   } catch (error) {
     if (error instanceof GraphError) return error.message;
     if (error instanceof GraphQLError) return `${error.message} Write them like (role: ADMIN).`;
@@ -77,7 +71,7 @@ function conditionsIn(text: string, type: string, { declared, objects, where }: 
 function withOperator(field: ConstObjectFieldNode): ConstObjectFieldNode {
   const { value, name } = field;
   const isFilter = ({ kind }: ConstValueNode): boolean => kind === Kind.OBJECT;
-  if (value.kind === Kind.NULL || (value.kind === Kind.LIST ? value.values : [value]).some(isFilter)) return field;
+  if (value.kind === Kind.NULL || itemsOf(value).some(isFilter)) return field;
   const operator = { ...name, value: value.kind === Kind.LIST ? 'in' : 'eq' };
   return { ...field, value: { kind: Kind.OBJECT, fields: [{ ...field, name: operator }] } };
 }

@@ -1,6 +1,6 @@
 /** Reads `@constraint`, which limits the values of a property, an argument or a field of an input. */
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
-import { directiveOf, directiveValue, itemOf, namedType } from './type-nodes.ts';
+import { directiveOf, directiveValue, itemOf, namedType, textsIn } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import { fileBytesMax, largePictureBytesMax, longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -71,9 +71,7 @@ export function numbersIn({ arguments: given = [] }: ConstDirectiveNode): Proper
 
 function typesIn(directive: ConstDirectiveNode): Pick<PropertyConstraint, 'types'> {
   const value = directiveValue(directive, 'types');
-  if (value === undefined) return {};
-  const items = value.kind === Kind.LIST ? value.values : [value];
-  return { types: items.flatMap((item) => (item.kind === Kind.STRING ? item.value.toLowerCase() : [])) };
+  return value === undefined ? {} : { types: textsIn(value).map((type) => type.toLowerCase()) };
 }
 
 /** What the attribute `accept` of an HTML input takes. */

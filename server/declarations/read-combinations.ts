@@ -1,17 +1,14 @@
 /** Reads `@unique(fields:)`, which declares a combination of properties and single associations as unique. */
-import { Kind, type ConstDirectiveNode, type DocumentNode, type ObjectTypeDefinitionNode } from 'graphql';
+import type { ConstDirectiveNode, ObjectTypeDefinitionNode } from 'graphql';
 import { combinationOf } from '#server/graph/combinations.ts';
 import { isLongProperty, spaceCharactersMax } from '#server/graph/declarations.ts';
 import type { Combination, CombinedProperty, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
 import { shownProperties, typeNamed } from '#server/graph/schema-names.ts';
-import type { SchemaErrors } from './schema-errors.ts';
-import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
+import { directiveOf, directiveValue, directivesOf, itemsOf, textsIn } from './type-nodes.ts';
+import { associationOf, type SchemaContext } from './schema-context.ts';
 
-/** With the stored names. */
-type Declared = Pick<Declarations, 'entities' | 'associations'>;
-
-interface Owner extends Pick<Declared, 'associations'> {
+interface Owner extends Pick<Declarations, 'associations'> {
   readonly object: ObjectTypeDefinitionNode;
   readonly declaration: EntityDeclaration;
 }
@@ -22,19 +19,15 @@ const combinationsMax = 8;
 class InvalidCombination extends Error {}
 
 /** The entity types, with their combinations. */
-export function withCombinations(
-  { definitions }: DocumentNode,
-  declared: Declared,
-  errors: SchemaErrors,
-): Declared['entities'] {
+export function withCombinations({ known, declared, errors }: SchemaContext): Declarations['entities'] {
   const entities = new Map(declared.entities);
-  for (const object of definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION)) {
-    for (const directive of (object.fields ?? []).flatMap(uniqueDirectives))
+  for (const object of known.objects) {
+    for (const directive of (object.fields ?? []).flatMap((field) => directivesOf(field, 'unique')))
       if (directiveValue(directive, 'fields') !== undefined)
         errors.add(directive, `@unique(fields:) belongs at the type ${object.name.value}, and not at a field`);
     const declaration = directiveOf(object, 'entity') && typeNamed(declared.entities, object.name.value);
     const bySpace = new Map<string, Combination>();
-    for (const directive of uniqueDirectives(object))
+    for (const directive of directivesOf(object, 'unique'))
       try {
         if (declaration === undefined) throw new InvalidCombination('the type has no @entity');
         const combination = readCombination(directive, { object, declaration, associations: declared.associations });
@@ -47,10 +40,6 @@ export function withCombinations(
       }
   }
   return entities;
-}
-
-function uniqueDirectives({ directives = [] }: Parameters<typeof directiveOf>[0]): readonly ConstDirectiveNode[] {
-  return directives.filter(({ name }) => name.value === 'unique');
 }
 
 function readCombination(directive: ConstDirectiveNode, owner: Owner): Combination {
@@ -69,9 +58,8 @@ function readCombination(directive: ConstDirectiveNode, owner: Owner): Combinati
 
 function fieldsIn(directive: ConstDirectiveNode): readonly string[] {
   const value = directiveValue(directive, 'fields');
-  const items = value?.kind === Kind.LIST ? value.values : [value];
-  const names = items.flatMap((item) => (item?.kind === Kind.STRING ? item.value : []));
-  if (names.length === 0 || names.length < items.length)
+  const names = textsIn(value);
+  if (names.length === 0 || names.length < itemsOf(value).length)
     throw new InvalidCombination('name its fields, as in @unique(fields: ["owner", "name"])');
   const repeated = names.find((name, position) => names.indexOf(name) < position);
   if (repeated !== undefined) throw new InvalidCombination(`${repeated} is named twice`);
@@ -82,7 +70,7 @@ function partOf(name: string, { object, declaration, associations }: Owner): Com
   const unfit = (what: string) => new InvalidCombination(`${name} cannot be a part, since it is ${what}`);
   const field = object.fields?.find((each) => each.name.value === name);
   if (field === undefined) throw new InvalidCombination(`the type has no field ${name}`);
-  const association = typeNamed(associations, directiveText(directiveOf(field, 'association'), 'type') ?? '');
+  const association = associationOf({ associations }, field);
   if (association?.single === true) return association.type;
   const property = shownProperties(declaration.properties).get(name);
   if (association !== undefined || property?.list === true) throw unfit('a list');

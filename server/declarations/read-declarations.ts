@@ -12,13 +12,14 @@ import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { acceptedIn, formerNamesIn, withStoredNames } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
-import { withNullableProperties, readRules } from './read-rules.ts';
+import { withNullableProperties, readRules, subjectIn } from './read-rules.ts';
 import { withCombinations } from './read-combinations.ts';
 import { readThrough } from './read-through.ts';
 import { SchemaError, SchemaErrors } from './schema-errors.ts';
 import { entityTypes, operationsOf } from './typed/entity-operations.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
+import type { SchemaContext } from './schema-context.ts';
 
 export interface SchemaDeclarations {
   /** The schema as clients see it. */
@@ -53,9 +54,10 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const typeDefs = withNullableProperties(document, declared.declarations);
   if (options.path || options.text) checkTypes(typeDefs);
   const late = new SchemaErrors();
-  const functionFields = functionFieldsIn(document, calls);
+  const known = new KnownDefinitions(document.definitions);
+  const functionFields = functionFieldsIn(known, calls);
   for (const { at, message } of warnings) late.warn(at, message);
-  reportIdleDirectives(document, { sources, calls, errors: late });
+  reportIdleDirectives(known, { sources, calls, errors: late });
   refuseOpenFunctions(functionFields, declared.declarations, late);
   late.end();
   return {
@@ -85,27 +87,31 @@ export function declarationsOf(
   modules: ReadOptions['modules'] = [],
 ): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions' | 'functionFields' | 'readEdited'> {
   const errors = new SchemaErrors();
-  const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
+  const known = new KnownDefinitions(typeDefs.definitions);
+  const reader = new DeclarationReader(known, scalarsOf(modules), errors);
   const declared = reader.read();
-  const names = formerNamesIn(typeDefs, declared, errors);
+  const names = formerNamesIn(known, declared, errors);
   for (const error of reported) {
     // GraphQL reports such a field as a duplicate of the one that every entity has. `#checkNames` has reported it already.
     if (!error.nodes?.some((node) => reader.builtIn.has(node))) errors.addError(error);
   }
-  const { entities: written, associations } = withStoredNames(declared, names);
-  const builtIn = new Set(modules.flatMap(({ files = [] }) => files.map((file) => basename(file))));
-  const rules = readRules(typeDefs, { declared: { entities: written, associations }, errors, builtIn });
-  const computed = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
-  const entities = withCombinations(typeDefs, { entities: computed, associations }, errors);
-  const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
-  const accepted = acceptedIn(typeDefs, errors);
+  const stored = { known, declared: withStoredNames(declared, names), errors };
+  const context: SchemaContext = { ...stored, subject: subjectIn(stored) };
+  const rules = readRules(context, new Set(modules.flatMap(({ files = [] }) => files.map((file) => basename(file)))));
+  const { associations } = context.declared;
+  const having = (entities: Declarations['entities']): SchemaContext => {
+    return { ...context, declared: { entities, associations, ...(rules && { rules }) } };
+  };
+  const entities = withCombinations(having(withComputed(having(context.declared.entities))));
+  const through = readThrough(having(entities));
+  const accepted = acceptedIn(context);
   errors.end();
   const declarations = {
     entities,
     associations,
     through,
     ...accepted,
-    plurals: pluralsIn(typeDefs, entities),
+    plurals: pluralsIn(known, entities),
     ...(rules && { rules }),
     modules,
   };
@@ -116,8 +122,7 @@ export function declarationsOf(
 }
 
 /** The names of the queries that list each type, in words: `teamMembers` becomes `team members`. */
-function pluralsIn({ definitions }: DocumentNode, entities: Declarations['entities']): ReadonlyMap<string, string> {
-  const known = new KnownDefinitions(definitions);
+function pluralsIn(known: KnownDefinitions, entities: Declarations['entities']): ReadonlyMap<string, string> {
   return new Map(
     entityTypes(known).map((entity) => [
       typeNamed(entities, entity.name.value)?.type ?? '',

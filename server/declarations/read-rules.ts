@@ -1,7 +1,17 @@
 /** Reads the access rules from the directives `@strict`, `@subject`, `@access`, `@deny` and `@right`. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { accessOf, directiveOf, directiveText, directiveValue, locationOf, rightsIn } from './type-nodes.ts';
+import {
+  directiveOf,
+  directiveText,
+  directiveValue,
+  locationOf,
+  rightsIn,
+  givenValue,
+  directiveFlag,
+  accessOf,
+  itemsOf,
+} from './type-nodes.ts';
 import { joinTypes, typesIn, keySpaces } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -18,19 +28,16 @@ import {
 import type { AccessRules, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
 import { recipes } from './recipes.ts';
-import { CallerReader, statementsOfActions, typesOfActions } from './read-callers.ts';
-import { RuleWhere } from './rule-where.ts';
-import type { SchemaErrors } from './schema-errors.ts';
+import { callerOf, rulesOfActions, statementsOfActions, typesOfActions } from './read-callers.ts';
+import { readWhere } from './rule-where.ts';
 import { RuleExpander } from './inherited-rules.ts';
 import { isBuiltIn as isInBuiltInFile } from './later-files.ts';
 import { statementsOfRights, type RightStatement } from './named-rights.ts';
-import { RulePaths, type Ends, type RuleContext } from './rule-paths.ts';
+import { RulePaths, type Ends } from './rule-paths.ts';
 import { checkRules } from './check-rules.ts';
 import { Stated, type StatedClause } from './stated-rules.ts';
 import { valueText } from './input-values.ts';
-
-type Objects = RuleContext['objects'];
-type Declared = RuleContext['declared'];
+import { objectOf, associationOf, type SchemaContext } from './schema-context.ts';
 
 /** One directive `@access`, `@deny` or `@right`, and where it is stated. */
 interface Statement {
@@ -50,49 +57,30 @@ const rightsTo = {
   list: ['read'],
 } as const;
 
-interface RulesOptions {
-  readonly declared: Declared;
-  readonly errors: SchemaErrors;
-  /** The names of the modules' files. */
-  readonly builtIn: ReadonlySet<string>;
-}
-
-/** The rules that the schema states. Undefined if there are no rules. */
-export function readRules(typeDefs: DocumentNode, options: RulesOptions): AccessRules | undefined {
-  const objects = new Map(
-    typeDefs.definitions.flatMap((definition) =>
-      definition.kind === Kind.OBJECT_TYPE_DEFINITION ? [[definition.name.value, definition]] : [],
-    ),
-  );
-  const subject = subjectIn(objects, options.declared, options.errors);
-  const statements = [...objects].flatMap(([name, object]) => (typesOfActions.has(name) ? [] : statementsOf(object)));
-  const ofActions = statementsOfActions(typeDefs);
-  const ofRights = statementsOfRights(typeDefs, { ...options, objects });
-  const strict = typeDefs.definitions
-    .filter((each) => each.kind === Kind.SCHEMA_EXTENSION || each.kind === Kind.SCHEMA_DEFINITION)
-    .flatMap((each) => directiveOf(each, 'strict') ?? []);
+/** The rules that the schema states. Undefined if there are no rules. `builtIn`: the names of the modules' files. */
+export function readRules(context: SchemaContext, builtIn: ReadonlySet<string>): AccessRules | undefined {
+  const { known } = context;
+  const statements = known.objects.filter(({ name }) => !typesOfActions.has(name.value)).flatMap(statementsOf);
+  const ofActions = statementsOfActions(known);
+  const ofRights = statementsOfRights(context);
+  const places = known.objects.flatMap((object) => [object, ...(object.fields ?? [])]);
   const directives = [
-    ...strict,
-    ...objects
-      .values()
-      .flatMap((object) => [object, ...(object.fields ?? [])].flatMap((each) => directiveOf(each, 'subject') ?? [])),
+    ...known.schemas.flatMap((each) => directiveOf(each, 'strict') ?? []),
+    ...places.flatMap((each) => directiveOf(each, 'subject') ?? []),
     ...[...statements, ...ofActions, ...ofRights].map(({ directive }) => directive),
   ];
   if (directives.length === 0) return undefined;
   const firstRule = directives.find((each) => !isInBuiltInFile(each));
-  const isStrict = firstRule !== undefined;
-  const known = { ...options, objects, subject, isStrict, where: new RuleWhere(typeDefs, options.declared, subject) };
-  const callers = new CallerReader(known);
-  const reader = new RuleReader({ ...known, callers });
+  const reader = new RuleReader({ ...context, builtIn, isStrict: firstRule !== undefined });
   for (const statement of statements) reader.add(statement);
   for (const statement of ofRights) reader.addRight(statement);
-  const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
-  if (isClosed(rules)) checkRules(rules, { ...known, types: reader.types, properties: reader.properties }, firstRule);
+  const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: rulesOfActions(context, ofActions) }) };
+  if (isClosed(rules)) checkRules(rules, { ...context, types: reader.types, properties: reader.properties }, firstRule);
   return rules;
 }
 
-function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaErrors): SubjectProperty | null {
-  const marked = [...objects.values()].flatMap((object) => [
+export function subjectIn({ known, declared, errors }: Omit<SchemaContext, 'subject'>): SubjectProperty | null {
+  const marked = known.objects.flatMap((object) => [
     ...(directiveOf(object, 'subject')
       ? [{ object, node: object, field: directiveText(directiveOf(object, 'entity'), 'key') }]
       : []),
@@ -108,12 +96,11 @@ function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaError
       second.node,
       `@subject is already at ${type}.${first.field}: a token stands for one entity, so one property in the schema names it`,
     );
-  const declaration = typeNamed(entities, type);
+  const declaration = typeNamed(declared.entities, type);
   const name = declaration && shownProperties(declaration.properties).get(first.field ?? '')?.name;
   const keySpace = declaration && keySpaces(declaration).find(({ property }) => property === name);
   // The values cannot tell: a public handle such as `ada@social.example` must never be replaced by a private email address.
-  const stated = directiveValue(directiveOf(first.node, 'subject'), 'isEmail');
-  const isEmail = stated?.kind === Kind.BOOLEAN ? stated.value : /mail/i.test(first.field ?? '');
+  const isEmail = directiveFlag(directiveOf(first.node, 'subject'), 'isEmail') ?? /mail/i.test(first.field ?? '');
   if (declaration !== undefined && keySpace !== undefined)
     return { type: declaration.type, ...keySpace, ...(isEmail && { isEmail }) };
   errors.add(first.node, `@subject must be at the key or a @unique property of an @entity type`);
@@ -121,11 +108,11 @@ function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaError
 }
 
 function statementsOf(object: ObjectTypeDefinitionNode): readonly Statement[] {
-  const own = accessOf(object).map((directive) => ({ directive, object, field: directiveText(directive, 'field') }));
-  const ofFields = (object.fields ?? []).flatMap((field) =>
-    accessOf(field).map((directive) => ({ directive, object, field: field.name.value })),
+  return [object, ...(object.fields ?? [])].flatMap((node) =>
+    accessOf(node).map((directive) => {
+      return { directive, object, field: node === object ? directiveText(directive, 'field') : node.name.value };
+    }),
   );
-  return [...own, ...ofFields];
 }
 
 interface StatedEnds extends Ends {
@@ -133,10 +120,9 @@ interface StatedEnds extends Ends {
   readonly only?: readonly string[];
 }
 
-interface ReaderOptions extends RulesOptions, RuleContext {
+interface ReaderOptions extends SchemaContext {
   readonly isStrict: boolean;
-  readonly where: RuleWhere;
-  readonly callers: CallerReader;
+  readonly builtIn: ReadonlySet<string>;
 }
 
 class RuleReader {
@@ -248,8 +234,7 @@ class RuleReader {
 
   /** The directives that an entity type states about an association type. */
   #directivesAt(type: string, association: string): readonly ConstDirectiveNode[] {
-    const { declared, objects } = this.#options;
-    const object = objects.get(entityTypeName(declared, type));
+    const object = objectOf(this.#options, type);
     return (object === undefined ? [] : statementsOf(object))
       .filter(({ field }) => field !== null && this.#paths.associationAt(type, field)?.type === association)
       .map(({ directive }) => directive);
@@ -276,20 +261,19 @@ class RuleReader {
 
   #addClauses(stated: Stated, statement: Statement, ends: StatedEnds): void {
     const { directive, namedRight } = statement;
-    const { errors, builtIn, callers } = this.#options;
+    const { errors, builtIn } = this.#options;
     const isDenial = directive.name.value === 'deny';
     const condition = this.#conditionOf(statement, ends, 'where');
-    const ofCaller = callers.of(directive);
+    const ofCaller = callerOf(this.#options, directive);
     const ofUpdate = this.#afterOf(statement, ends);
     const isBuiltIn = builtIn.has(directive.loc?.source.name ?? '');
     for (const right of rightsIn(directive)) {
-      const value = directiveValue(directive, right);
-      if (value === undefined || value.kind === Kind.NULL) continue;
+      const value = givenValue(directive, right);
+      if (value === undefined) continue;
       const only = isDenial || right === 'read' ? undefined : ends.only;
       const afterwards = right === 'update' ? ofUpdate : { text: '' };
       const scope = only === undefined ? condition : this.#onlyAt(only);
-      // GraphQL accepts a single value for a list.
-      const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((node): readonly StatedClause[] => {
+      const clauses = itemsOf(value).flatMap((node): readonly StatedClause[] => {
         const written = node.kind === Kind.STRING ? node.value : '';
         const parts = this.#paths.read(written, only ? { ...ends, type: joinTypes(only) } : ends, { right, isDenial });
         if (typeof parts === 'string') {
@@ -332,8 +316,8 @@ class RuleReader {
   /** What an update must lead to, if the statement has `after`. */
   #afterOf(statement: Statement, ends: Ends): Pick<Clause, 'text' | 'after'> {
     const { directive } = statement;
-    const value = directiveValue(directive, 'after');
-    if (value === undefined || value.kind === Kind.NULL) return { text: '' };
+    const value = givenValue(directive, 'after');
+    if (value === undefined) return { text: '' };
     const rights = rightsIn(directive);
     // Beside these two, it would seem to restrict new entities too.
     if (!rights.includes('update') || rights.includes('write') || rights.includes('create')) {
@@ -346,13 +330,9 @@ class RuleReader {
     return { text, after: where };
   }
 
-  #conditionOf(
-    { directive, object }: Statement,
-    { type }: Ends,
-    argument: 'where' | 'after',
-  ): Pick<Clause, 'text' | 'where'> {
-    const value = directiveValue(directive, argument);
-    if (value === undefined || value.kind === Kind.NULL) return { text: '', where: [] };
+  #conditionOf({ directive }: Statement, { type }: Ends, argument: 'where' | 'after'): Pick<Clause, 'text' | 'where'> {
+    const value = givenValue(directive, argument);
+    if (value === undefined) return { text: '', where: [] };
     const text = ` ${argument} ${valueText(value)}`;
     try {
       if (typesIn(type).length > 1)
@@ -360,7 +340,7 @@ class RuleReader {
           'BAD_INPUT',
           'the association starts at several types, which have no conditions in common',
         );
-      return { text, where: this.#options.where.read(value, object, type) };
+      return { text, where: readWhere(this.#options, value, type) };
     } catch (error) {
       if (!(error instanceof GraphError)) throw error;
       this.#options.errors.add(value, `${argument} of @${directive.name.value} is invalid: ${error.message}`);
@@ -377,10 +357,10 @@ function contentOf({ name, arguments: stated = [] }: ConstDirectiveNode): string
 }
 
 /** The schema as clients see it: properties and single associations with a rule for reading can be null for them, even if every entity has a value. */
-export function withNullableProperties(typeDefs: DocumentNode, { associations, rules }: Declarations): DocumentNode {
+export function withNullableProperties(typeDefs: DocumentNode, declared: Declarations): DocumentNode {
   const isGuardedAtOtherEnd = (field: FieldDefinitionNode): boolean => {
-    const association = typeNamed(associations, directiveText(directiveOf(field, 'association'), 'type') ?? '');
-    return !isOpen(rules?.associations.get(association?.inverse ?? '')?.read ?? noRule);
+    const association = associationOf(declared, field);
+    return !isOpen(declared.rules?.associations.get(association?.inverse ?? '')?.read ?? noRule);
   };
   const definitions = typeDefs.definitions.map((definition) => {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return definition;

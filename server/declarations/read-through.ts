@@ -1,63 +1,44 @@
 /** Reads the paths of the fields with `@through`. */
 import { isDeepStrictEqual } from 'node:util';
 import { Kind, valueFromASTUntyped } from 'graphql';
-import type { ConstDirectiveNode, ConstValueNode, DocumentNode, FieldDefinitionNode } from 'graphql';
-import { joinTypes, typesIn, type Declarations } from '#server/graph/declarations.ts';
+import type { ConstDirectiveNode, FieldDefinitionNode } from 'graphql';
+import { joinTypes, typesIn } from '#server/graph/declarations.ts';
 import { isOpen, nobody, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { isWithin } from '#server/graph/rules/within.ts';
 import { isBuiltIn } from './later-files.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
-import { memberTypes } from './expand-interfaces.ts';
-import { conditionsOfStep, whyNotRepeatable, writtenSteps, type StepOptions, type WrittenStep } from './path-steps.ts';
-import { RuleWhere } from './rule-where.ts';
-import type { SchemaErrors } from './schema-errors.ts';
-import { directiveOf, directiveText, directiveValue, namedType } from './type-nodes.ts';
-import { KnownDefinitions } from './typed/known-definitions.ts';
-
-type Declared = Pick<Declarations, 'entities' | 'associations' | 'rules'>;
+import { conditionsOfStep, whyNotRepeatable, writtenSteps, type WrittenStep } from './path-steps.ts';
+import { directiveOf, directiveValue, namedType, givenValue, itemsOf } from './type-nodes.ts';
+import { fieldAt, associationOf, type SchemaContext } from './schema-context.ts';
 
 /** The longest path. Each step has to wait for the one before it. */
 const stepsMax = 5;
 
-/** `declared` and the result have the stored names. */
-export function readThrough(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): ThroughFields {
-  const reader = new ThroughReader(typeDefs, declared, errors);
+/** The result has the stored names. */
+export function readThrough(context: SchemaContext): ThroughFields {
+  const { known, declared, errors } = context;
+  const reader = new ThroughReader(context);
   const byType = new Map<string, Map<string, ThroughField>>();
-  for (const object of typeDefs.definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION))
+  for (const object of known.objects)
     for (const node of object.fields ?? []) {
       if (directiveOf(node, 'through') === undefined) continue;
       const type = typeNamed(declared.entities, object.name.value)?.type;
       if (type === undefined) errors.add(node, `${object.name.value} has @through, and is not an @entity type`);
       const field = type === undefined ? null : reader.field(type, node);
-      if (type !== undefined && field !== null)
-        byType.set(type, (byType.get(type) ?? new Map<string, ThroughField>()).set(node.name.value, field));
+      if (type !== undefined && field !== null) byType.getOrInsert(type, new Map()).set(node.name.value, field);
     }
   return byType;
 }
 
 class ThroughReader {
-  readonly #known: KnownDefinitions;
-  readonly #members: ReadonlyMap<string, readonly string[]>;
-  readonly #declared: Declared;
-  readonly #errors: SchemaErrors;
-  readonly #stepOptions: StepOptions;
+  readonly #context: SchemaContext;
   /** By `Type.field`. Null: it is being read. */
   readonly #fields = new Map<string, ThroughField | null>();
 
-  constructor(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors) {
-    const { definitions } = typeDefs;
-    const objects = definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION);
-    this.#stepOptions = {
-      declared,
-      objects: new Map(objects.map((object) => [object.name.value, object])),
-      where: new RuleWhere(typeDefs, declared, declared.rules?.subject ?? null),
-    };
-    this.#known = new KnownDefinitions(definitions);
-    this.#members = memberTypes(definitions);
-    this.#declared = declared;
-    this.#errors = errors;
+  constructor(context: SchemaContext) {
+    this.#context = context;
   }
 
   /** The paths of a field. Null if the field has no `@through`, or is needed to read its own paths. */
@@ -72,15 +53,16 @@ class ThroughReader {
   }
 
   #read(type: string, node: FieldDefinitionNode, directive: ConstDirectiveNode): ThroughField {
+    const { known, declared, errors } = this.#context;
     const name = node.name.value;
-    const refuse = (message: string): void => this.#errors.add(directive, `${name} has @through, ${message}`);
+    const refuse = (message: string): void => errors.add(directive, `${name} has @through, ${message}`);
     for (const other of ['association', 'index', 'default'])
       if (directiveOf(node, other) !== undefined) refuse(`so nothing is stored for it: leave @${other} out`);
     // The expansion has turned the list into a connection. Those that a module writes itself may lack `nodes`.
     const connection = namedType(node.type).name.value;
-    if (this.#known.field(connection, 'pageInfo') === undefined) refuse('so it must be a list, such as [Post!]!');
-    const item = namedType(this.#known.field(connection, 'nodes')?.type ?? anyEntity).name.value;
-    const listed = this.#members.get(item) ?? [item];
+    if (known.field(connection, 'pageInfo') === undefined) refuse('so it must be a list, such as [Post!]!');
+    const item = namedType(known.field(connection, 'nodes')?.type ?? anyEntity).name.value;
+    const listed = known.typesOf(item);
     const paths = this.#paths(type, directive, 'paths', (ends) => {
       const other = typesIn(ends).find((end) => !listed.includes(this.#nameOf(end)));
       return other === undefined ? null : `leads to a ${this.#nameOf(other)}, and ${name} is a list of ${item}`;
@@ -90,12 +72,12 @@ class ThroughReader {
         ? null
         : `leads to a ${this.#nameOf(ends)}, so it removes nothing from a list of ${item}`,
     );
-    if (itemsOf(directiveValue(directive, 'paths')).length === 0) refuse('which needs at least one path');
+    if (itemsOf(givenValue(directive, 'paths')).length === 0) refuse('which needs at least one path');
     const [repeats, width] = [valueOf(directive, 'repeats') ?? false, valueOf(directive, 'width') ?? widthMax];
     if (typeof repeats !== 'boolean') refuse('whose repeats must be true or false');
     if (!(Number(width) >= 1 && Number(width) <= widthMax)) refuse(`whose width must be from 1 to ${widthMax}`);
-    const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
-    const readers = this.#declared.rules?.lists.get(type)?.get(name) ?? noRule;
+    const itemType = typeNamed(declared.entities, item)?.type ?? item;
+    const readers = declared.rules?.lists.get(type)?.get(name) ?? noRule;
     const secret = except.flatMap(({ steps }) => this.#hiddenAmong(steps, type))[0];
     if (secret !== undefined && !readers.grants && !readers.openedBy && !isBuiltIn(node))
       refuse(
@@ -117,7 +99,7 @@ class ThroughReader {
 
   /** The steps that a reader of the type `owner` may not be allowed to follow. `except` follows them all the same. */
   #hiddenAmong(steps: readonly ThroughStep[], owner: string): readonly string[] {
-    const { associations, rules } = this.#declared;
+    const { associations, rules } = this.#context.declared;
     const readersOf = (type: string): Rule => rules?.types.get(type)?.read ?? noRule;
     return steps.flatMap((step, position) => {
       const ends = 'field' in step ? [] : [step.type, associations.get(step.type)?.inverse ?? ''];
@@ -139,12 +121,12 @@ class ThroughReader {
     checkEnds: (types: string) => string | null,
   ): readonly ThroughPath[] {
     const texts = new Set<string>();
-    return itemsOf(directiveValue(directive, argument)).flatMap((item) => {
+    return itemsOf(givenValue(directive, argument)).flatMap((item) => {
       const text = item.kind === Kind.STRING ? item.value : '';
       const path = texts.has(text) ? 'is stated twice' : this.#path(type, text);
       texts.add(text);
       const wrong = typeof path === 'string' ? path : checkEnds(path.toType);
-      if (wrong !== null) this.#errors.add(item, `${argument}: ${JSON.stringify(text)} ${wrong}`);
+      if (wrong !== null) this.#context.errors.add(item, `${argument}: ${JSON.stringify(text)} ${wrong}`);
       return typeof path === 'string' ? [] : [path];
     });
   }
@@ -176,13 +158,14 @@ class ThroughReader {
   #step(type: string, written: WrittenStep): ThroughStep | string {
     const step = this.#withoutConditions(type, written);
     if (typeof step === 'string') return step;
-    const where = conditionsOfStep(written, step.toType, this.#stepOptions);
+    const where = conditionsOfStep(written, step.toType, this.#context);
     return typeof where === 'string' ? where : { ...step, where };
   }
 
   #withoutConditions(type: string, written: WrittenStep): ThroughStep | string {
     const { text, name, isRepeated } = written;
-    const node = this.#known.field(this.#nameOf(type), name);
+    const { declared } = this.#context;
+    const node = fieldAt(this.#context, type, name);
     if (node !== undefined && directiveOf(node, 'through') !== undefined) {
       if (isRepeated) return `repeats ${name}, which has @through: only an association can be repeated`;
       const field = this.field(type, node);
@@ -191,18 +174,17 @@ class ThroughReader {
         ? `needs ${name}, which has no valid path`
         : { text, field, toType: endsOf(field), where: [] };
     }
-    const stated = directiveText(directiveOf(node ?? {}, 'association'), 'type');
-    const association = typeNamed(this.#declared.associations, stated ?? '');
+    const association = associationOf(declared, node);
     if (association === undefined) return `leads nowhere: ${this.#nameOf(type)} has no association ${name}`;
-    const wrong = isRepeated ? whyNotRepeatable(written, association, this.#declared) : null;
+    const wrong = isRepeated ? whyNotRepeatable(written, association, declared) : null;
     if (wrong !== null) return wrong;
-    const inverse = this.#declared.associations.get(association.inverse ?? '');
+    const inverse = declared.associations.get(association.inverse ?? '');
     const singleInverse = inverse?.single === true ? inverse.type : null;
     return { text, type: association.type, toType: association.toType, singleInverse, isRepeated, where: [] };
   }
 
   #nameOf(types: string): string {
-    return entityTypeName(this.#declared, types);
+    return entityTypeName(this.#context.declared, types);
   }
 }
 
@@ -220,10 +202,4 @@ function endsOf({ paths }: ThroughField): string {
 function valueOf(directive: ConstDirectiveNode, argument: string): unknown {
   const value = directiveValue(directive, argument);
   return value && valueFromASTUntyped(value);
-}
-
-/** GraphQL accepts a single value for a list. */
-function itemsOf(value: ConstValueNode | undefined): readonly ConstValueNode[] {
-  if (value === undefined || value.kind === Kind.NULL) return [];
-  return value.kind === Kind.LIST ? value.values : [value];
 }

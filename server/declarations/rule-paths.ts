@@ -2,27 +2,18 @@
  * Reads the texts of `@access`, `@deny` and `@right` into conditions: `club.members`, `memberships(role: ADMIN).person`,
  * `parent+.admins`, `mayRead(channel)` and `author and may(member, group)`.
  */
-import type { ObjectTypeDefinitionNode } from 'graphql';
-import { isOneOf, typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
+import { isOneOf, typesIn, type AssociationDeclaration } from '#server/graph/declarations.ts';
 import { isDerivedName } from '#server/graph/derived-names.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { associated } from '#server/graph/query/where.ts';
-import type { Clause, SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import type { Clause } from '#server/graph/rules/access-rules.ts';
 import { anyPerson, isClient } from '#server/graph/rules/client-conditions.ts';
 import { repeatedStep, repeatsSeveral, whyTooLong } from '#server/graph/rules/repeated-steps.ts';
 import { associationTypeName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { conditionsOfStep, whyNotRepeatable, writtenSteps, type WrittenStep } from './path-steps.ts';
-import { needsSubject, type RuleWhere } from './rule-where.ts';
-import { directiveOf, directiveText } from './type-nodes.ts';
-
-/** What the readers of rules know of the schema. */
-export interface RuleContext {
-  /** With the stored names. */
-  readonly declared: Pick<Declarations, 'entities' | 'associations'>;
-  readonly objects: ReadonlyMap<string, ObjectTypeDefinitionNode>;
-  readonly subject: SubjectProperty | null;
-}
+import { needsSubject } from './rule-where.ts';
+import { fieldAt, associationOf, type SchemaContext } from './schema-context.ts';
 
 /** Where paths begin, by stored names. `other`: for an association, the types at its other end. */
 export interface Ends {
@@ -69,10 +60,6 @@ interface Place {
   readonly isDenial: boolean;
 }
 
-interface PathOptions extends RuleContext {
-  readonly where: RuleWhere;
-}
-
 /** A string, a run of spaces, or any other character. */
 const tokenPattern = /"(?:[^"\\]|\\.)*"|\s+|[^]/g;
 /** `may(NAME)` and `may(NAME, PATH)`. A step named `may` has a colon after the first word in its parentheses. */
@@ -90,10 +77,10 @@ export const onlyGrants = 'can only grant: as a denial, it would let another gra
 export class RulePaths {
   /** The associations that the paths so far repeat. */
   readonly repeated = new Set<AssociationType>();
-  readonly #options: PathOptions;
+  readonly #context: SchemaContext;
 
-  constructor(options: PathOptions) {
-    this.#options = options;
+  constructor(context: SchemaContext) {
+    this.#context = context;
   }
 
   /** The parts that `and` joins in the text, or its only part. Returns an error message if the text is invalid. */
@@ -117,7 +104,7 @@ export class RulePaths {
 
   #part(text: string, ends: Ends, { right: stated, isDenial }: Place): StatedPath | string {
     if ((text === 'everybody' || text === 'signedIn') && this.associationAt(ends.type, text) === null) {
-      if (text === 'signedIn' && this.#options.subject === null) return needsSubject;
+      if (text === 'signedIn' && this.#context.subject === null) return needsSubject;
       // Changes need an entity anyway.
       const isNarrower = text === 'signedIn' && (stated === 'read' || stated === 'who');
       return { where: [], isToEverybody: true, ...(isNarrower && { caller: anyPerson({ isOfDenial: isDenial }) }) };
@@ -140,7 +127,7 @@ export class RulePaths {
   }
 
   #toSubject(text: string, ends: Ends, isDenial: boolean): StatedPath | string {
-    const { declared, subject } = this.#options;
+    const { declared, subject } = this.#context;
     if (subject === null) return needsSubject;
     const route = this.#route(text, ends);
     if (typeof route === 'string') return route;
@@ -167,11 +154,11 @@ export class RulePaths {
       const { name, isRepeated } = step;
       const association = nth === 0 && namesStart ? undefined : this.#stepAt(toType, name);
       if (association === null)
-        return `leads nowhere: ${entityTypeName(this.#options.declared, toType)} has no association ${name}${this.#adviceOnInverse(toType)}`;
+        return `leads nowhere: ${entityTypeName(this.#context.declared, toType)} has no association ${name}${this.#adviceOnInverse(toType)}`;
       const wrong = isRepeated ? this.#repeat(step, association) : null;
       if (wrong !== null) return wrong;
       toType = association?.toType ?? toType;
-      const where = conditionsOfStep(step, toType, this.#options);
+      const where = conditionsOfStep(step, toType, this.#context);
       if (typeof where === 'string') return where;
       steps.push({ association, where, isRepeated });
     }
@@ -198,7 +185,7 @@ export class RulePaths {
   #repeat(step: WrittenStep, association: AssociationDeclaration | undefined): string | null {
     const { name } = step;
     if (association === undefined) return `repeats ${name}: only an association can be repeated`;
-    const wrong = whyNotRepeatable(step, association, this.#options.declared);
+    const wrong = whyNotRepeatable(step, association, this.#context.declared);
     if (wrong !== null) return wrong;
     if (association.inverse === association.type)
       return `repeats ${name}, which is symmetric and so leads in a cycle: state each step, as in ${name}.${name}`;
@@ -210,18 +197,15 @@ export class RulePaths {
 
   /** `types`: if there are several, the fields of all of them must be the same association. */
   associationAt(types: string, name: string): AssociationDeclaration | null {
-    const { declared, objects } = this.#options;
-    const found = typesIn(types).map((type) => {
-      const field = objects.get(entityTypeName(declared, type))?.fields?.find((each) => each.name.value === name);
-      return field && directiveText(directiveOf(field, 'association'), 'type');
-    });
-    const [association, ...others] = new Set(found);
-    return (others.length === 0 && association && typeNamed(declared.associations, association)) || null;
+    const found = typesIn(types).map((type) =>
+      associationOf(this.#context.declared, fieldAt(this.#context, type, name)),
+    );
+    return (new Set(found).size === 1 && found[0]) || null;
   }
 
   /** A step cannot name a derived type. So a path needs a field to go back along such an association. */
   #adviceOnInverse(types: string): string {
-    const { declared } = this.#options;
+    const { declared } = this.#context;
     const fields = [...declared.associations.values()].flatMap(({ type, field, fromType, inverse }) => {
       const other = declared.associations.get(inverse ?? '');
       if (field !== undefined || other === undefined || !isDerivedName(type) || !isOneOf(fromType, types)) return [];
@@ -232,7 +216,7 @@ export class RulePaths {
 
   /** The other direction of an association may have no field. A step can name its type instead. */
   #stepAt(types: string, name: string): AssociationDeclaration | null {
-    const association = typeNamed(this.#options.declared.associations, name);
+    const association = typeNamed(this.#context.declared.associations, name);
     const startsHere = association && typesIn(types).every((type) => isOneOf(association.fromType, type));
     return this.associationAt(types, name) ?? (startsHere ? association : null);
   }

@@ -29,6 +29,14 @@ export function directiveOf(
   return node.directives?.find((directive) => directive.name.value === name);
 }
 
+/** The node's directives of these names, in the order in which they are written. */
+export function directivesOf(
+  { directives = [] }: Parameters<typeof directiveOf>[0],
+  ...names: readonly string[]
+): readonly ConstDirectiveNode[] {
+  return directives.filter(({ name }) => names.includes(name.value));
+}
+
 export function isEntityType(definition: DefinitionNode | undefined): definition is ObjectTypeDefinitionNode {
   return definition?.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined;
 }
@@ -41,10 +49,37 @@ export function directiveValue(
   return directive?.arguments?.find(({ name }) => name.value === argument)?.value;
 }
 
+/** The same, but `null` counts as not given. */
+export function givenValue(directive: ConstDirectiveNode | undefined, argument: string): ConstValueNode | undefined {
+  const value = directiveValue(directive, argument);
+  return value?.kind === Kind.NULL ? undefined : value;
+}
+
+/** The same for a Boolean. */
+export function directiveFlag(directive: ConstDirectiveNode | undefined, argument: string): boolean | undefined {
+  const value = directiveValue(directive, argument);
+  return value?.kind === Kind.BOOLEAN ? value.value : undefined;
+}
+
 /** The same for a text; null if it is not given. */
 export function directiveText(directive: ConstDirectiveNode | undefined, argument: string): string | null {
   const value = directiveValue(directive, argument);
   return value?.kind === Kind.STRING ? value.value : null;
+}
+
+/** The items of a list. GraphQL accepts a single value for one. */
+export function itemsOf(value: ConstValueNode | undefined): readonly ConstValueNode[] {
+  return value?.kind === Kind.LIST ? value.values : value === undefined ? [] : [value];
+}
+
+/** Those of the items that are texts. */
+export function textsIn(value: ConstValueNode | undefined): readonly string[] {
+  return itemsOf(value).flatMap((item) => (item.kind === Kind.STRING ? item.value : []));
+}
+
+/** The `type` of the field's `@association`. After the expansion, every association has one. */
+export function associationTypeOf(field: Parameters<typeof directiveOf>[0]): string | null {
+  return directiveText(directiveOf(field, 'association'), 'type');
 }
 
 /** The rights that an `@access` or a `@deny` states. For a `@right`, that is `who`. */
@@ -55,14 +90,13 @@ export function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readon
 }
 
 /** The directives `@access` and `@deny` of a type or a field. */
-export function accessOf({ directives = [] }: Parameters<typeof directiveOf>[0]): readonly ConstDirectiveNode[] {
-  return directives.filter(({ name }) => name.value === 'access' || name.value === 'deny');
+export function accessOf(node: Parameters<typeof directiveOf>[0]): readonly ConstDirectiveNode[] {
+  return directivesOf(node, 'access', 'deny');
 }
 
 /** Whether a property or a single association must be written: it has a `!`, or `@constraint(required: true)`. */
 export function isRequired(field: FieldDefinitionNode): boolean {
-  const stated = directiveValue(directiveOf(field, 'constraint'), 'required');
-  return field.type.kind === Kind.NON_NULL_TYPE || (stated?.kind === Kind.BOOLEAN && stated.value);
+  return field.type.kind === Kind.NON_NULL_TYPE || directiveFlag(directiveOf(field, 'constraint'), 'required') === true;
 }
 
 /** The type without its `!`. */

@@ -1,10 +1,19 @@
 /** The edits that can be advised, and their trial on a copy of the schema. */
-import { Kind, parse } from 'graphql';
+import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DefinitionNode, FieldDefinitionNode } from 'graphql';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { directiveOf, directiveText, directiveValue, locatedAt, rightsIn } from '#server/declarations/type-nodes.ts';
+import {
+  directiveOf,
+  directiveText,
+  directiveValue,
+  locatedAt,
+  rightsIn,
+  givenValue,
+  textsIn,
+} from '#server/declarations/type-nodes.ts';
 import { memberText, valueText } from '#server/declarations/input-values.ts';
+import { fieldsFrom } from '#server/declarations/typed/generated-nodes.ts';
 
 /** An edit of the rules. */
 export type Edit =
@@ -140,10 +149,9 @@ function listsOf(directive: ConstDirectiveNode, grant: StatedGrant): Map<string,
   const changes = ['create', 'update', 'delete'];
   const lists = new Map<string, readonly string[]>();
   for (const right of rightsIn(directive)) {
-    const value = directiveValue(directive, right);
-    if (value === undefined || value.kind === Kind.NULL) continue;
-    const items = value.kind === Kind.LIST ? value.values : [value];
-    const paths = items.flatMap((each) => (each.kind === Kind.STRING ? each.value : []));
+    const value = givenValue(directive, right);
+    if (value === undefined) continue;
+    const paths = textsIn(value);
     const isSplit = right === 'write' && changes.includes(grant.right) && paths.includes(grant.path);
     for (const each of isSplit ? changes : [right]) lists.set(each, [...(lists.get(each) ?? []), ...paths]);
   }
@@ -173,6 +181,5 @@ function writtenDirective(
 
 /** The directives get the location of `at`, so that they count as the app's. */
 function parseDirectives(text: string, at: Pick<DefinitionNode, 'loc'>): Directives {
-  const [scalar] = parse(`scalar Any ${text}`, { noLocation: true }).definitions;
-  return scalar?.kind === Kind.SCALAR_TYPE_DEFINITION ? (locatedAt(at.loc, scalar).directives ?? []) : [];
+  return fieldsFrom(`any: Int ${text}`).flatMap((field) => locatedAt(at.loc, field).directives ?? []);
 }

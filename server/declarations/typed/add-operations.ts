@@ -1,5 +1,5 @@
 /** Adds the queries and mutations of each entity type, such as `photo`, `photos`, `createPhoto`, `updatePhoto` and `deletePhoto`. */
-import { GraphQLError, Kind, parse, type DefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { GraphQLError, isTypeDefinitionNode, type TypeDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText, locatedAt } from '../type-nodes.ts';
 import { aggregateOf, aggregateText } from './aggregates.ts';
 import { associationInputText } from './association-properties.ts';
@@ -8,9 +8,10 @@ import { filterTexts } from './filters.ts';
 import { createFieldText, inputFields, updateFieldText } from './input-fields.ts';
 import { lookUpText, upsertDescription } from './look-up.ts';
 import { matchingOf, matchingText } from './matching.ts';
-import type { KnownDefinitions, Extended } from './known-definitions.ts';
+import type { KnownDefinitions } from './known-definitions.ts';
 import { pagingArguments } from './paging-texts.ts';
 import { searchFieldText, searchOrderText } from './search-field.ts';
+import { definitionsFrom } from './generated-nodes.ts';
 
 const keyText = `
   "Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See \`Mutation\`."
@@ -22,7 +23,7 @@ export function addOperations(
   onError: (type: string, error: GraphQLError) => void,
 ): readonly ObjectTypeDefinitionNode[] {
   const entities = entityTypes(known);
-  const later: (() => readonly Extended[])[] = [];
+  const later: (() => readonly TypeDefinitionNode[])[] = [];
   for (const entity of entities) {
     const operations = operationsOf(entity, known);
     const clash = statedClash(entity, operations);
@@ -57,7 +58,7 @@ function definitionsOf(
   entity: ObjectTypeDefinitionNode,
   operations: EntityOperations,
   known: KnownDefinitions,
-): readonly Extended[] {
+): readonly TypeDefinitionNode[] {
   const { type, all, connection, payload, payloadField, createInput, updateInput } = operations;
   const fields = inputFields(entity, known);
   const properties = new Set(
@@ -132,15 +133,8 @@ function laterText(entity: ObjectTypeDefinitionNode, operations: EntityOperation
 }
 
 /** Errors in what is generated point to the entity type. */
-function parsed(entity: ObjectTypeDefinitionNode, text: string): readonly Extended[] {
-  return locatedAt(entity.name.loc, parse(text, { noLocation: true })).definitions.filter(isExtended);
-}
-
-function isExtended(definition: DefinitionNode): definition is Extended {
-  const { kind } = definition;
-  return (
-    kind === Kind.OBJECT_TYPE_DEFINITION ||
-    kind === Kind.INPUT_OBJECT_TYPE_DEFINITION ||
-    kind === Kind.ENUM_TYPE_DEFINITION
-  );
+function parsed(entity: ObjectTypeDefinitionNode, text: string): readonly TypeDefinitionNode[] {
+  return definitionsFrom(text)
+    .filter(isTypeDefinitionNode)
+    .map((each) => locatedAt(entity.name.loc, each));
 }

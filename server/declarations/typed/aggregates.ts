@@ -1,10 +1,11 @@
 /** The query for numbers about the entities of a type, such as `toolsAggregate`: how many there are, sums and bounds, also in groups. */
-import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, directiveValue, itemOf, namedType } from '../type-nodes.ts';
+import { print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, itemOf, namedType, directiveFlag, associationTypeOf } from '../type-nodes.ts';
 import { plainListTypes, type ListTypes } from './association-properties.ts';
 import { fieldNameOf, isAbsentOr, nameFor, operationsOf, type EntityOperations } from './entity-operations.ts';
 import { indexedFields, inputsOf, isThroughList, listFilters } from './filters.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
+import { fieldsFrom } from './generated-nodes.ts';
 
 export type Aggregate = ReturnType<typeof aggregateOf>;
 
@@ -65,12 +66,9 @@ export function aggregateOfList(
   if (!known.has(result) || where.length === 0) return [];
   let name = `${field.name.value}Aggregate`;
   while (fields.some((other) => other.name.value === name)) name += '_';
-  const text = `type Entity {
+  return fieldsFrom(`
     "Numbers about \`${field.name.value}\`. They are exact. Read from the database."
-    ${name}(${where.map((each) => print(each)).join(' ')}): ${result} @aggregateOf(${counted.mark})
-  }`;
-  const [definition] = parse(text, { noLocation: true }).definitions;
-  return definition?.kind === Kind.OBJECT_TYPE_DEFINITION ? (definition.fields ?? []) : [];
+    ${name}(${where.map((each) => print(each)).join(' ')}): ${result} @aggregateOf(${counted.mark})`);
 }
 
 /** A list that can have an aggregate. */
@@ -81,15 +79,13 @@ interface Counted {
 }
 
 function countedAssociations(field: FieldDefinitionNode, list: ListTypes | null): Counted | null {
-  const association = directiveText(directiveOf(field, 'association'), 'type');
+  const association = associationTypeOf(field);
   return list === null || association === null ? null : { list, mark: `association: ${JSON.stringify(association)}` };
 }
 
 /** An aggregate counts each entity once, so it would contradict a list with `repeats`. */
 function countedAlongPaths(field: FieldDefinitionNode, known: KnownDefinitions): Counted | null {
-  const directive = directiveOf(field, 'through');
-  const repeats = directive && directiveValue(directive, 'repeats');
-  if (repeats?.kind === Kind.BOOLEAN && repeats.value) return null;
+  if (directiveFlag(directiveOf(field, 'through'), 'repeats')) return null;
   return { list: plainListTypes(namedType(field.type).name.value, known), mark: `through: "${field.name.value}"` };
 }
 

@@ -2,36 +2,34 @@
  * The properties of associations, which an object type declares: `@association(type: "members", properties: "Membership")`. Both ends have
  * them, whichever of them names the type.
  */
-import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, isRequired, namedType, nullableType, itemOf } from '../type-nodes.ts';
+import { print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import {
+  directiveOf,
+  directiveText,
+  isRequired,
+  namedType,
+  nullableType,
+  itemOf,
+  associationTypeOf,
+} from '../type-nodes.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { limitsOf } from '../property-constraint.ts';
-import { connectionNameOf, edgeNameOf, inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
+import { capitalized, connectionNameOf, edgeNameOf, inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 import { declaringInterface } from './own-interfaces.ts';
-
-const byDefinitions = new WeakMap<KnownDefinitions, ReadonlyMap<string, string>>();
+import { fieldsFrom } from './generated-nodes.ts';
 
 /** By association type, the name of the object type. */
-export function associationProperties(known: KnownDefinitions): ReadonlyMap<string, string> {
-  return byDefinitions.getOrInsertComputed(known, readProperties);
-}
-
-function readProperties(known: KnownDefinitions): ReadonlyMap<string, string> {
+export const associationProperties = oncePer((known: KnownDefinitions): ReadonlyMap<string, string> => {
   const types = new Map<string, string>();
-  for (const definition of known.all) {
-    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
-    for (const field of definition.fields ?? []) {
-      const directive = directiveOf(field, 'association');
-      const properties = directiveText(directive, 'properties');
-      if (properties === null) continue;
-      for (const end of ['type', 'inverse']) {
-        const type = directiveText(directive, end);
-        if (type !== null) types.set(type, properties);
-      }
-    }
+  for (const field of known.objects.flatMap(({ fields = [] }) => fields)) {
+    const [properties = null, ...ends] = ['properties', 'type', 'inverse'].map((name) =>
+      directiveText(directiveOf(field, 'association'), name),
+    );
+    for (const type of ends) if (properties !== null && type !== null) types.set(type, properties);
   }
   return types;
-}
+});
 
 export interface ListTypes {
   /** The entity type that the list holds. */
@@ -54,7 +52,7 @@ export function listTypesOf(
   const properties = associationProperties(known).get(directiveText(directive, 'type') ?? '') ?? null;
   if (properties === null) return plainListTypes(target, known);
   const { name } = declaringInterface(entity, field, known.all) ?? entity;
-  const list = `${name.value}${field.name.value.charAt(0).toUpperCase()}${field.name.value.slice(1)}`;
+  const list = `${name.value}${capitalized(field.name.value)}`;
   return {
     target,
     connection: nameFor(list, 'Connection', isAbsentOr(known)),
@@ -77,19 +75,16 @@ export function propertiesOfSingle(
   field: FieldDefinitionNode,
   known: KnownDefinitions,
 ): readonly FieldDefinitionNode[] {
-  const association = directiveText(directiveOf(field, 'association'), 'type');
+  const association = associationTypeOf(field);
   const properties = associationProperties(known).get(association ?? '');
   if (association === null || properties === undefined || itemOf(field.type) !== null) return [];
   // The server reports an object type that is missing.
   if (known.object(properties) === undefined) return [];
   let name = `${field.name.value}Properties`;
   while (fields.some((other) => other.name.value === name)) name += '_';
-  const text = `type Entity {
+  return fieldsFrom(`
     "The properties of the association \`${field.name.value}\`. Null if there is none."
-    ${name}: ${properties} @propertiesOf(association: ${JSON.stringify(association)})
-  }`;
-  const [definition] = parse(text, { noLocation: true }).definitions;
-  return definition?.kind === Kind.OBJECT_TYPE_DEFINITION ? (definition.fields ?? []) : [];
+    ${name}: ${properties} @propertiesOf(association: ${JSON.stringify(association)})`);
 }
 
 /** The inputs of an association with declared properties: the id of the other entity together with them. */

@@ -1,6 +1,14 @@
 /** The queries and mutations that belong to an entity type: how they are called, and which types they use. */
-import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, directiveValue, namedType, isEntityType } from '../type-nodes.ts';
+import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import {
+  directiveOf,
+  directiveText,
+  directiveValue,
+  namedType,
+  isEntityType,
+  directivesOf,
+  textsIn,
+} from '../type-nodes.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 export type EntityOperations = ReturnType<typeof operationsOf>;
@@ -70,13 +78,10 @@ export function uniqueProperties(entity: ObjectTypeDefinitionNode): readonly str
 }
 
 /** The names of the fields of each `@unique(fields:)`. `read-combinations.ts` reports those that are invalid. */
-export function uniqueCombinations({ directives = [] }: ObjectTypeDefinitionNode): readonly (readonly string[])[] {
-  return directives.flatMap((directive) => {
-    const value = directive.name.value === 'unique' ? directiveValue(directive, 'fields') : undefined;
-    if (value === undefined) return [];
-    const items = value.kind === Kind.LIST ? value.values : [value];
-    return [items.flatMap((item) => (item.kind === Kind.STRING ? item.value : []))];
-  });
+export function uniqueCombinations(entity: ObjectTypeDefinitionNode): readonly (readonly string[])[] {
+  return directivesOf(entity, 'unique')
+    .flatMap((each) => directiveValue(each, 'fields') ?? [])
+    .map(textsIn);
 }
 
 /** For apps of 0.5.0: it had no such upsert, so a function may have the name. Only ours is an operation of a batch, too. */

@@ -2,12 +2,13 @@
  * The arguments `where`, `orderBy` and `thenBy` of lists. Entities are found and sorted by their properties with an index and by their times,
  * and found by their associations. `../filterable.ts` reads what clients send.
  */
-import { Kind, parse, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, namedType, itemOf } from '../type-nodes.ts';
 import { inputText, listTypesOf, type ListTypes } from './association-properties.ts';
 import { inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import { operatorName, operators } from '#schema/logical-operators.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
+import { definitionsFrom, argumentsFrom } from './generated-nodes.ts';
 
 /** The list of all entities of a type: its arguments, and the inputs that they need. */
 export function filterTexts(entity: ObjectTypeDefinitionNode, known: KnownDefinitions) {
@@ -39,10 +40,13 @@ export function listFilters(types: ListTypes, known: KnownDefinitions) {
   if (ofAssociations.length === 0) {
     const inputs = entity && inputsOf(entity, known);
     // Without the built-in queries, there are no inputs for them.
-    return parsed(inputs && known.input(inputs.filter) ? argumentsText(inputs) : '', '');
+    return {
+      arguments: inputs && known.input(inputs.filter) ? argumentsFrom(argumentsText(inputs)) : [],
+      definitions: [],
+    };
   }
   const texts = textsOf({ type: types.target, entity, ofAssociations, inputs: inputsOfList(types, known) }, known);
-  return parsed(texts.arguments, texts.definitions);
+  return { arguments: argumentsFrom(texts.arguments), definitions: definitionsFrom(texts.definitions) };
 }
 
 function inputsOfList({ connection }: ListTypes, known: KnownDefinitions): Inputs {
@@ -54,19 +58,6 @@ function inputsOfList({ connection }: ListTypes, known: KnownDefinitions): Input
 function indexedProperties({ properties }: ListTypes, known: KnownDefinitions): readonly FieldDefinitionNode[] {
   const declared = properties === null ? undefined : known.object(properties);
   return declared === undefined ? [] : indexedFields(declared, known);
-}
-
-function parsed(argumentsOfList: string, definitionsText: string) {
-  if (argumentsOfList === '') return { arguments: [], definitions: [] };
-  const { definitions } = parse(`type Arguments { list(${argumentsOfList}): Int } ${definitionsText}`, {
-    noLocation: true,
-  });
-  const [list] = definitions;
-  return {
-    arguments: list?.kind === Kind.OBJECT_TYPE_DEFINITION ? (list.fields?.[0]?.arguments ?? []) : [],
-    /** The input types of the arguments, if the list needs separate ones. */
-    definitions: definitions.filter((definition) => definition.kind === Kind.INPUT_OBJECT_TYPE_DEFINITION),
-  };
 }
 
 /** `filter`: null if the list takes no conditions. */
@@ -104,7 +95,6 @@ function textsOf({ type, entity, ofAssociations, inputs }: Filtered, known: Know
   const associations =
     entity === undefined ? [] : associationsOf(entity, known).filter(({ name }) => !isIn(indexed, name));
   return {
-    inputs,
     arguments: argumentsText(inputs),
     definitions: `
       "Conditions on entities of the type ${type}. All of them must hold."

@@ -1,20 +1,20 @@
 import {
   Kind,
   type DefinitionNode,
-  type EnumTypeDefinitionNode,
   type FieldDefinitionNode,
   type InputObjectTypeDefinitionNode,
   type InputValueDefinitionNode,
   type InterfaceTypeDefinitionNode,
   type ObjectTypeDefinitionNode,
+  type TypeDefinitionNode,
 } from 'graphql';
-
-export type Extended = ObjectTypeDefinitionNode | InputObjectTypeDefinitionNode | EnumTypeDefinitionNode;
+import { memberTypes } from '../expand-interfaces.ts';
 
 /** The definitions of a schema by name, while fields and types are added to them. */
 export class KnownDefinitions {
   readonly #definitions: DefinitionNode[];
   readonly #positions = new Map<string, number>();
+  #members: ReadonlyMap<string, readonly string[]> | undefined;
 
   constructor(definitions: readonly DefinitionNode[]) {
     this.#definitions = [...definitions];
@@ -25,6 +25,22 @@ export class KnownDefinitions {
 
   get all(): readonly DefinitionNode[] {
     return this.#definitions;
+  }
+
+  get objects(): readonly ObjectTypeDefinitionNode[] {
+    return this.#definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
+  }
+
+  /** The schema's definition and its extensions. */
+  get schemas() {
+    return this.#definitions.filter(
+      (each) => each.kind === Kind.SCHEMA_DEFINITION || each.kind === Kind.SCHEMA_EXTENSION,
+    );
+  }
+
+  /** The object types that a union or an interface stands for. Any other type stands for itself. */
+  typesOf(name: string): readonly string[] {
+    return (this.#members ??= memberTypes(this.#definitions)).get(name) ?? [name];
   }
 
   has(name: string): boolean {
@@ -69,7 +85,7 @@ export class KnownDefinitions {
   }
 
   /** Adds the fields of `extension` that the type of the same name does not have, and the arguments that its fields lack. */
-  extend(extension: Extended): void {
+  extend(extension: TypeDefinitionNode): void {
     const position = this.#positions.get(extension.name.value);
     const extended = position === undefined ? undefined : this.#definitions[position];
     if (position === undefined || extended?.kind !== extension.kind) {
@@ -78,7 +94,7 @@ export class KnownDefinitions {
       return;
     }
     // The values of an enum are complete.
-    if (extension.kind === Kind.ENUM_TYPE_DEFINITION || extended.kind === Kind.ENUM_TYPE_DEFINITION) return;
+    if (!('fields' in extension && 'fields' in extended)) return;
     const added = new Map((extension.fields ?? []).map((field) => [field.name.value, field]));
     const present = (extended.fields ?? []).map((field) => {
       const other = added.get(field.name.value);
@@ -86,7 +102,7 @@ export class KnownDefinitions {
       const isField = field.kind === Kind.FIELD_DEFINITION && other?.kind === Kind.FIELD_DEFINITION;
       return isField ? withArguments(field, other.arguments ?? []) : field;
     });
-    this.#definitions[position] = { ...extended, fields: [...present, ...added.values()] } as Extended;
+    this.#definitions[position] = { ...extended, fields: [...present, ...added.values()] } as TypeDefinitionNode;
   }
 
   #find(name: string): DefinitionNode | undefined {

@@ -1,5 +1,6 @@
 /** The query that finds entities by words, such as `searchPhotos`. An entity type has one if it has a property with `@search`. */
 import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { listText } from '#server/graph/combinations.ts';
 import { stringCharactersMax } from '#server/graph/limits.ts';
 import { directiveOf, directiveValue, namedType } from '../type-nodes.ts';
 import { capitalized, nameFor, type EntityOperations } from './entity-operations.ts';
@@ -29,12 +30,11 @@ export function searchFieldText(
   const name = searchFieldOf(entity, operations, known);
   if (name === null) return '';
   const searched = (entity.fields ?? []).filter(isSearchable).map((field) => `\`${field.name.value}\``);
-  const names = [searched.slice(0, -1).join(', '), searched.at(-1)].filter(Boolean).join(' and ');
   const order = searchOrderOf(entity, known);
   const inputs = inputsOf(entity, known);
   return `
     """
-    Entities of the type ${operations.type} that have all words of a text in ${names}, each at least by its beginning or as a part of a longer word.
+    Entities of the type ${operations.type} that have all words of a text in ${listText(searched)}, each at least by its beginning or as a part of a longer word.
     Accents, case and other ways to type a letter do not matter. Those with the very words come first, those with a typing error in one of
     them last.
     \`totalCount\` is null if there are more than 10,000. Read from the database.

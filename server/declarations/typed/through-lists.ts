@@ -1,5 +1,5 @@
 /** Turns lists with `@through` into connections. `../read-through.ts` reads their paths. */
-import { Kind, parse, print } from 'graphql';
+import { Kind, print } from 'graphql';
 import type { DefinitionNode, FieldDefinitionNode, InputValueDefinitionNode } from 'graphql';
 import { operatorName } from '#schema/logical-operators.ts';
 import { edgeOrders } from '#server/graph/through-fields.ts';
@@ -8,6 +8,7 @@ import { isAbsentOr, nameFor } from './entity-operations.ts';
 import { argumentsText, inputsOf } from './filters.ts';
 import { KnownDefinitions } from './known-definitions.ts';
 import { countBeforeField } from './paging-texts.ts';
+import { definitionsFrom } from './generated-nodes.ts';
 
 /** `definitions`: all others, so that the types which are added can give way to their names. `paging`: the arguments of every list. */
 export function expandThroughLists(
@@ -21,8 +22,7 @@ export function expandThroughLists(
     const named = item?.kind === Kind.NON_NULL_TYPE ? item.type : item;
     if (directiveOf(field, 'through') === undefined || named?.kind !== Kind.NAMED_TYPE) return field;
     const type = named.name.value;
-    const definitionsOfList = () =>
-      locatedAt(named.loc, parse(listText(type, known), { noLocation: true })).definitions;
+    const definitionsOfList = () => definitionsFrom(listText(type, known)).map((each) => locatedAt(named.loc, each));
     const [holder] = byItemType.getOrInsertComputed(type, definitionsOfList);
     const list = holder?.kind === Kind.OBJECT_TYPE_DEFINITION ? holder.fields?.[0] : undefined;
     return list === undefined
