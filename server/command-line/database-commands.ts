@@ -63,6 +63,8 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
   const target = await openExportTarget(file).catch((error: unknown) => {
     throw cannotWrite(file, error);
   });
+  await using held = new AsyncDisposableStack();
+  held.defer(() => target.close());
   try {
     const part = `${target.parts}-database`;
     // Even the lock needs space. The part that a killed backup has left is removed below, and so counts as free.
@@ -77,34 +79,29 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       lock.remove();
     };
     process.once('exit', removeNow);
-    try {
-      // A backup that was killed may have left one.
-      removePart(part);
-      writeFileSync(part, '', { mode: 0o600 });
-      // The backup holds every commit up to `index`, and none after it.
-      const { cluster, index } = await backUp(databaseUrl, part);
-      const shared = of.sharesFiles ? pictureStoreAt({ kind: 'folder', path: sharedFilesOf(part) }) : null;
-      const readNow = async (ids: readonly EntityId[]) => {
-        // A file may leave the store before the database has the commit that removed it.
-        await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
-        return propertiesAt(databaseUrl, ids, commandOptions);
-      };
-      const missing =
-        of.pictures === false
-          ? []
-          : await backUpFiles(part, { store: pictureStoreFor(of, databaseUrl), shared }, readNow);
-      reportUncopiedFiles(missing);
-      const { size: bytes } = statSync(part);
-      await target.finish(part);
-      return { file, bytes, cluster, index, attention, lacksFiles: missing.some(({ isKnownLoss }) => !isKnownLoss) };
-    } finally {
-      process.off('exit', removeNow);
-      removeNow();
-    }
+    held.defer(() => void process.off('exit', removeNow));
+    held.defer(removeNow);
+    // A backup that was killed may have left one.
+    removePart(part);
+    writeFileSync(part, '', { mode: 0o600 });
+    // The backup holds every commit up to `index`, and none after it.
+    const { cluster, index } = await backUp(databaseUrl, part);
+    const shared = of.sharesFiles ? pictureStoreAt({ kind: 'folder', path: sharedFilesOf(part) }) : null;
+    const readNow = async (ids: readonly EntityId[]) => {
+      // A file may leave the store before the database has the commit that removed it.
+      await untilDatabaseHoldsAll(await nodesAt(urls, cluster));
+      return propertiesAt(databaseUrl, ids, commandOptions);
+    };
+    const missing =
+      of.pictures === false
+        ? []
+        : await backUpFiles(part, { store: pictureStoreFor(of, databaseUrl), shared }, readNow);
+    reportUncopiedFiles(missing);
+    const { size: bytes } = statSync(part);
+    await target.finish(part);
+    return { file, bytes, cluster, index, attention, lacksFiles: missing.some(({ isKnownLoss }) => !isKnownLoss) };
   } catch (error) {
     throw error instanceof StoreError ? new UsageError(`The backup has failed: ${error.message}.`) : error;
-  } finally {
-    await target.close();
   }
 }
 
@@ -319,21 +316,14 @@ export interface Console {
 }
 
 /** Asks the user to confirm something with a word. Any other answer means no, and so do Ctrl-C and Ctrl-D. */
-export function confirmByTyping(
+export async function confirmByTyping(
   word: string,
   { input, output }: Console = { input: process.stdin, output: process.stderr },
 ): Promise<boolean> {
-  const questions = createInterface({ input, output });
-  return new Promise((resolve) => {
-    const onEnd = (): void => {
-      // The cursor is still on the line of the question.
-      output.write('\n');
-      resolve(false);
-    };
-    questions.once('close', onEnd);
-    questions.question(`Type «${word}» to continue: `, (answer) => {
-      questions.off('close', onEnd).close();
-      resolve(answer.trim() === word);
-    });
-  });
+  using answers = createInterface({ input, output, prompt: `Type «${word}» to continue: ` });
+  answers.prompt();
+  for await (const answer of answers) return answer.trim() === word;
+  // The cursor is still on the line of the question.
+  output.write('\n');
+  return false;
 }

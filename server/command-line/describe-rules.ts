@@ -11,16 +11,9 @@ import {
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { ruleOfAction } from '#server/graph/rules/actions.ts';
+import { placedRules, type PlacedRule } from '#server/graph/rules/placed-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { fittedTable } from './fitted-table.ts';
-
-/** A type, a property or an association, with its rules in the order of the columns. */
-interface Row {
-  readonly name: string;
-  readonly rules: readonly Rule[];
-  /** Who has the first right if no grant narrows it. Absent: everybody. */
-  readonly widest?: string;
-}
 
 /** Describes the access rules of a schema as tables for a terminal with this many columns. Empty if there are no rules. */
 export function describeRules(
@@ -29,79 +22,56 @@ export function describeRules(
 ): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
-  const table = (head: readonly string[], rows: readonly Row[], writers: string): readonly string[] => {
-    const cells = rows.map((row) => cellsOf(row, writers));
-    return rows.length === 0 ? [] : ['', ...fittedTable(head, cells, columns)];
+  const calls = new Map(functionFields.map((field) => [field.action, field]));
+  // Every type and every function has a row, so that a forgotten rule shows.
+  const shown = placedRules(declarations).filter(
+    ({ kind, member, rule }) => kind === 'entity' || rule !== noRule || (kind === 'action' && calls.has(member)),
+  );
+  const person = rules.subject && entityTypeName(declarations, rules.subject.type);
+  const cellOf = ({ kind, from, member, right, rule }: PlacedRule): readonly string[] => {
+    if (kind === 'action')
+      return linesOf(
+        ruleOfAction(rules, member),
+        calls.get(member)?.isForVisitors ? 'everybody' : 'everybody who may write',
+      );
+    if (kind === 'entity' || kind === 'named')
+      return linesOf(rule, person && !['read', 'may'].includes(right) ? `every ${person}` : 'everybody');
+    if (right === 'read')
+      return linesOf(
+        rule,
+        `who may read ${kind === 'association' ? 'both ends' : `the ${entityTypeName(declarations, from)}`}`,
+      );
+    const isComputed = kind === 'property' && entities.get(from)?.properties.get(member)?.computed !== undefined;
+    return linesOf(isComputed ? nobody : rule, 'who may change it');
   };
-  const { subject, types, properties, associations, lists } = rules;
-  const nameOf = (type: string, name: string): string => {
-    const property = entities.get(type)?.properties.get(name);
-    return property ? propertyName(property) : name;
+  const table = (kind: PlacedRule['kind'], head: readonly string[], ...notes: readonly string[]): readonly string[] => {
+    const places = Map.groupBy(
+      shown.filter((each) => each.kind === kind),
+      ({ place }) => (kind === 'named' ? place.split('.').toReversed().join(' of ') : place),
+    );
+    const rows = [...places].map(([name, rights]) => [[name], ...rights.map(cellOf)]);
+    return rows.length === 0 ? [] : ['', ...fittedTable(head, rows, columns), ...notes];
   };
-  const readersOf = (type: string): string => `who may read the ${entityTypeName(declarations, type)}`;
-  const ofTypes = [...entities.keys()].map((type): Row => {
-    return {
-      name: entityTypeName(declarations, type),
-      rules: entityRights.map((right) => types.get(type)?.[right] ?? noRule),
-    };
-  });
-  const ofProperties = [...properties].flatMap(([type, byName]) =>
-    [...byName].map(([name, { read, write }]): Row => {
-      return {
-        name: `${entityTypeName(declarations, type)}.${nameOf(type, name)}`,
-        rules: [read, entities.get(type)?.properties.get(name)?.computed === undefined ? write : nobody],
-        widest: readersOf(type),
-      };
-    }),
-  );
-  const ofAssociations = [...associations.values()].map(({ field, read, add, remove }): Row => ({
-    name: field,
-    rules: [read, add, remove],
-    widest: 'who may read both ends',
-  }));
-  const ofLists = [...lists].flatMap(([type, byName]) =>
-    [...byName].map(([name, read]): Row => ({
-      name: `${entityTypeName(declarations, type)}.${name}`,
-      rules: [read],
-      widest: readersOf(type),
-    })),
-  );
-  const ofNamed = [...(rules.named ?? [])].flatMap(([type, byName]) =>
-    [...byName].map(([name, rule]): Row => ({
-      name: `${name} of ${entityTypeName(declarations, type)}`,
-      rules: [rule],
-    })),
-  );
-  const ofActions = actionRows(rules, functionFields);
-  const clauses = [...ofNamed, ...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
-    row.rules.flatMap(clausesOf),
-  );
+  const actions = table('action', ['action', 'allowed to']);
+  const { subject, properties, associations, lists } = rules;
+  const clauses = shown.flatMap(({ kind, rule }) => (kind === 'action' ? [] : clausesOf(rule)));
   if (subject === null && clauses.length + properties.size + associations.size + lists.size === 0)
-    return ['', reserved(declarations, rules), ...table(['action', 'allowed to'], ofActions, '')];
-  const person = subject && entityTypeName(declarations, subject.type);
+    return ['', reserved(declarations, rules), ...actions];
+  const login = subject && entities.get(subject.type)?.properties.get(subject.property);
   return [
     '',
-    `${subject ? `Clients act as the ${person} whose ${nameOf(subject.type, subject.property)} is the subject of their token. ` : ''}Operators may do everything.`,
-    ...table(['named right', 'who has it'], ofNamed, ''),
-    ...table(['type', ...entityRights], ofTypes, person ? `every ${person}` : 'everybody'),
-    ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
-    ...(ofProperties.length > 0 ? ['Of these, only those count who may also read or update the entity.'] : []),
-    ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
-    ...table(['list', 'read'], ofLists, ''),
-    ...table(['action', 'allowed to'], ofActions, ''),
+    `${login ? `Clients act as the ${person} whose ${propertyName(login)} is the subject of their token. ` : ''}Operators may do everything.`,
+    ...table('named', ['named right', 'who has it']),
+    ...table('entity', ['type', ...entityRights]),
+    ...table(
+      'property',
+      ['property', ...propertyRights],
+      'Of these, only those count who may also read or update the entity.',
+    ),
+    ...table('association', ['association', ...associationRights]),
+    ...table('list', ['list', 'read']),
+    ...actions,
   ];
-}
-
-/** Every function has a row, so that a forgotten rule shows. */
-function actionRows(rules: AccessRules, functions: SchemaDeclarations['functionFields']): readonly Row[] {
-  const names = new Set([...(rules.actions?.keys() ?? []), ...functions.map(({ action }) => action)]);
-  return [...names].map((name) => ({
-    name,
-    rules: [ruleOfAction(rules, name)],
-    widest: functions.some((each) => each.action === name && each.isForVisitors)
-      ? 'everybody'
-      : 'everybody who may write',
-  }));
 }
 
 function reserved(declarations: Declarations, { types }: AccessRules): string {
@@ -112,11 +82,7 @@ function reserved(declarations: Declarations, { types }: AccessRules): string {
   return `Only operators may ${texts.join('; ')}. There are no other rules.`;
 }
 
-/** The first right is `read`. `writers`: who has the others if no grant is stated. A rule with conditions or denials takes several lines. */
-function cellsOf({ name, rules, widest = 'everybody' }: Row, writers: string): readonly (readonly string[])[] {
-  return [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? widest : writers))];
-}
-
+/** `byDefault`: who has the right if no grant is stated. A rule with conditions or denials takes several lines. */
 function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[] {
   const grouped = (clauses: readonly Clause[]): readonly string[] => {
     const { plain = [], others = [] } = Object.groupBy(textsOf(clauses), (text) =>

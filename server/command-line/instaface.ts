@@ -60,7 +60,7 @@ program
     process.exitCode = await testCommand(workingFolderOf(process.env), words);
   });
 
-withSchemaOptions(program.command('up'))
+withAppOptions(program.command('up'))
   .description('run a cluster on this machine, with one process for each node')
   .option(
     '--nodes <count>',
@@ -82,11 +82,7 @@ withSchemaOptions(program.command('up'))
   .addOption(dataOption('data folder'))
   .option('--database <url>', 'mysql://user:password@host:port/schema (default: SQLite in the data folder)')
   .option('--redis <url>', 'Redis that holds members and addresses')
-  .addOption(allowedOriginsOption())
-  .addOption(pagesOption())
   .option('--bot-rate <rate>', 'mutations per second of the bot', wholeNumber(1, 500), 5)
-  .addOption(linkPageOption())
-  .addOption(signInByLinkOption())
   .option('--bot', 'start the bot, which invents people (default: only in the folder of a demo)')
   .option('--no-bot', 'do not start the bot')
   .option(
@@ -94,7 +90,6 @@ withSchemaOptions(program.command('up'))
     'create the demo graph if there are no people (default: in a new folder, without a schema or --database)',
   )
   .option('--no-demo', 'do not create the demo graph')
-  .addOption(noJobsOption())
   .option('--no-restart', 'do not restart nodes that end')
   .option('--watch', 'use your types and functions when they change (default: unless --database or CI is set)')
   .option('--no-watch', 'do not look for changes of your types and functions')
@@ -256,22 +251,18 @@ withCluster(program.command('add'))
     }
   });
 
-withDatabase(program.command('recover'))
+withReplacing(program.command('recover'))
   .description(
     'make a new cluster from a database whose log is lost; lists what will be lost and asks for confirmation',
   )
   .option('--members <list>', 'the voters, such as n1,n2,n3 (default: the nodes with a folder there)', idList)
-  .option('--yes', 'do not ask for confirmation', false)
-  .addOption(ignoreSessionsOption())
-  .addOption(pictureStoreOption())
-  .addOption(takeStoreOption())
   .action(async (options) => {
     const { recoverCommand } = await import('./database-commands.ts');
     print(await recoverCommand(options));
   });
 
 function withNodeOptions(command: Command): Command {
-  return withSchemaOptions(command)
+  return withAppOptions(command)
     .option('--id <id>', 'id of the node, such as n1')
     .option('--host <address>', 'address to listen on for clients')
     .option('--port <port>', 'port for clients')
@@ -286,17 +277,12 @@ function withNodeOptions(command: Command): Command {
     .option('--database <url>', 'sqlite:FILE or mysql://…')
     .option('--redis <url>', 'Redis that holds members and addresses')
     .option('--cluster <name>', 'the name of the cluster in Redis')
-    .addOption(noJobsOption())
-    .addOption(pagesOption())
     .option('--trusted-network <flag>', '1: everybody who reaches the client port may do everything')
     .option('--trusted-proxies <list>', '10.0.0.0/8,…: proxies whose X-Forwarded-For is trusted')
-    .addOption(allowedOriginsOption())
     .option(
       '--token-file <file>',
       'file of accepted tokens, with one `role token` per line; roles: read, write, operate',
     )
-    .addOption(linkPageOption())
-    .addOption(signInByLinkOption())
     .option('--trusted-documents <file>', 'JSON file of GraphQL documents by id, which clients may request by id')
     .option('--documents <which>', 'any, or trusted: other documents only for operators')
     .option('--log-level <level>', 'debug, info, warn, error or silent');
@@ -350,32 +336,16 @@ function messageOf(error: Error): string {
   return `${error.code}: ${error.message}${hint}`;
 }
 
-/** Gives the text that the setting `jobs` takes. */
-function noJobsOption(): Option {
-  return new Option('--no-jobs', 'do no jobs of your functions, as for a copy of a cluster').preset('0').default('');
-}
-
-function linkPageOption(): Option {
-  return new Option('--link-page <url>', 'your own page for mailed links, as a path or a URL (default: a plain page)');
-}
-
-function signInByLinkOption(): Option {
-  return new Option('--sign-in-by-link <who>', 'who can sign in by a mailed link: all, existing (accounts) or off');
-}
-
-function ignoreSessionsOption(): Option {
-  return new Option(
-    '--ignore-sessions',
-    'go on although others, such as a lost machine, have sessions in the MySQL database',
-  ).default(false);
-}
-
-function pagesOption(): Option {
-  return new Option('--pages <folder>', 'the built pages of your app, to serve at /; the console is then at /_/');
-}
-
-function allowedOriginsOption(): Option {
-  return new Option('--allowed-origins <list>', 'https://…,https://…: further origins whose pages may use the nodes');
+/** The options that `up` passes on to its nodes. `--no-jobs` gives the text that the setting `jobs` takes. */
+function withAppOptions(command: Command): Command {
+  return withSchemaOptions(command)
+    .option('--pages <folder>', 'the built pages of your app, to serve at /; the console is then at /_/')
+    .option('--allowed-origins <list>', 'https://…,https://…: further origins whose pages may use the nodes')
+    .option('--link-page <url>', 'your own page for mailed links, as a path or a URL (default: a plain page)')
+    .option('--sign-in-by-link <who>', 'who can sign in by a mailed link: all, existing (accounts) or off')
+    .addOption(
+      new Option('--no-jobs', 'do no jobs of your functions, as for a copy of a cluster').preset('0').default(''),
+    );
 }
 
 /** The options that decide which schema nodes have, for all commands that read one. Each gives the text that its setting takes. */
@@ -439,18 +409,14 @@ function addBackupCommands(): void {
       exitAtSignals();
       await (options.daily ? backUpDaily : backUpOnce)({ ...options, file });
     });
-  withArchive(withDatabase(program.command('restore')), 'replay the archive up to there, into a new cluster')
+  withArchive(withReplacing(program.command('restore')), 'replay the archive up to there, into a new cluster')
     .argument('<file>', 'a file that `backup` wrote, or a folder of daily ones; - for standard input')
     .description(
       'replace the database of a stopped cluster, or an empty one, by a backup; its nodes add the later commits',
     )
-    .addOption(pictureStoreOption())
     .option('--no-pictures', 'leave out the files of large pictures')
-    .addOption(takeStoreOption())
     .option('--recover', 'then make a new cluster of it, as `recover` does', false)
     .option('--members <list>', 'with --recover or --until: the voters of the new cluster (default: n1,n2,n3)', idList)
-    .option('--yes', 'do not ask for confirmation', false)
-    .addOption(ignoreSessionsOption())
     .action(async (named: string, options, command: Command) => {
       const file = await (await import('./backup-folder.ts')).backupNamed(named, options.until);
       const { restoreClusterCommand, restoreCommand } = await import('./database-commands.ts');
@@ -485,8 +451,17 @@ function pictureStoreOption(): Option {
   return new Option('--picture-store <folder|url>', 'the store of large pictures (default: INSTAFACE_PICTURE_STORE)');
 }
 
-function takeStoreOption(): Option {
-  return new Option('--take-store', 'the former cluster is gone for good: the new one gets its store of files');
+/** For the commands that replace a database or its cluster. */
+function withReplacing(command: Command): Command {
+  return withDatabase(command)
+    .addOption(pictureStoreOption())
+    .option('--take-store', 'the former cluster is gone for good: the new one gets its store of files')
+    .option(
+      '--ignore-sessions',
+      'go on although others, such as a lost machine, have sessions in the MySQL database',
+      false,
+    )
+    .option('--yes', 'do not ask for confirmation', false);
 }
 
 function withArchive(command: Command, until: string): Command {
