@@ -17,7 +17,6 @@ import { entityTypeName } from '#server/graph/schema-names.ts';
 import { isClosed } from '#server/graph/rules/access-rules.ts';
 import { describeExposure } from './describe-exposure.ts';
 import { describeRules } from './describe-rules.ts';
-import { ruleOutline } from './rule-outline.ts';
 import { terminalColumns } from './fitted-table.ts';
 import { mistakesInDocuments } from '#server/node/function-documents.ts';
 import { readCode } from '#server/node/functions-code.ts';
@@ -75,7 +74,7 @@ export async function checkCommand(
   const exposure = isClosed(declarations.rules) ? exposureOf(read) : null;
   if (json)
     return {
-      text: JSON.stringify({ usable, errors, warnings, findings, rules: ruleOutline(declarations), exposure }),
+      text: JSON.stringify({ usable, errors, warnings, findings, exposure }),
       usable,
     };
   const refusal =
