@@ -7,10 +7,10 @@ COPY package*.json pnpm-*.yaml yarn.lock* .yarnrc.yml* *.tgz ./
 # npm refuses an app that demands pnpm. `prepare` and husky are for development.
 RUN npm pkg delete devEngines scripts.prepare --force \
   $(grep -Eq '"postinstall": *"husky( install)?"' package.json && echo scripts.postinstall)
-# This script installs what the lock file names. npm also follows that of Yarn 1.
+# This script installs what the lock file names.
 RUN echo 'if [ -f pnpm-lock.yaml ]; then npx --yes pnpm install --no-frozen-lockfile --config.node-linker=hoisted ${1:+--prod}; \
-  elif [ ! -f package-lock.json ] && grep -qs __metadata: yarn.lock; then \
-  YARN_IGNORE_PATH=1 YARN_NODE_LINKER=node-modules npx --yes --package @yarnpkg/cli-dist yarn workspaces focus ${1:+--production}; \
+  elif [ -f yarn.lock ] && [ ! -f package-lock.json ]; then export YARN_IGNORE_PATH=1 YARN_NODE_LINKER=node-modules; \
+  npx --yes --package @yarnpkg/cli-dist@4 -c "yarn install --mode=update-lockfile && yarn workspaces focus ${1:+--production}"; \
   else npm install --no-audit --no-fund ${1:+--omit=dev}; fi' > ../install.sh
 
 # This stage builds the pages. Its packages stay out of the image.

@@ -10,7 +10,7 @@ import { packRelease } from './release.ts';
 async function packed(files: Readonly<Record<string, string>>) {
   const [tools, folder, scratch] = [testFolder(), testFolder(), testFolder()];
   const script = 'mkdir -p node_modules/instaface node_modules/.bin/node; echo "${0##*/} $*" > last-call';
-  for (const name of ['npm', 'pnpm', 'yarn']) writeFileSync(join(tools, name), `#!/bin/sh\n${script}`, { mode: 0o755 });
+  for (const name of ['npm', 'pnpm', 'npx']) writeFileSync(join(tools, name), `#!/bin/sh\n${script}`, { mode: 0o755 });
   vi.stubEnv('PATH', tools + delimiter + process.env['PATH']);
   onTestFinished(() => void vi.unstubAllEnvs());
   cpSync(join(programFolder, 'docs/starter-app/small-server'), join(folder, 'small-server'), { recursive: true });
@@ -26,8 +26,7 @@ describeOn('Unix', 'a release', () => {
   test.each([
     ['package-lock.json', '{}', 'npm install'],
     ['pnpm-lock.yaml', 'lockfileVersion: 9', 'pnpm install'],
-    ['yarn.lock', '__metadata:', 'yarn workspaces focus'],
-    ['yarn.lock', '# yarn lockfile v1', 'npm install'],
+    ['yarn.lock', '__metadata:', 'npx .* yarn workspaces focus'],
   ])('with %s (%s) is made by `%s`', async (file, text, call) => {
     const read = await packed({ [file]: text });
     expect(read(file)).toBe(text);

@@ -29,7 +29,8 @@ describeOn('Linux', 'an app with husky', () => {
         ...environmentOutsideNpm,
         PATH: bin + delimiter + process.env['PATH'],
         YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
-        [tool === 'yarn@1' ? 'YARN_REGISTRY' : 'YARN_NPM_REGISTRY_SERVER']: registry,
+        YARN_REGISTRY: registry,
+        YARN_NPM_REGISTRY_SERVER: registry,
       };
       const run = (cwd: string, script: string): string =>
         execFileSync('bash', ['-ec', script], { cwd, env, encoding: 'utf8', stdio: 'pipe' });
