@@ -29,6 +29,8 @@ describeOn('Linux', 'an app with husky', () => {
         ...environmentOutsideNpm,
         PATH: bin + delimiter + process.env['PATH'],
         YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
+        // Yarn 1 caches a packed file by its name, and would install that of an earlier run.
+        YARN_CACHE_FOLDER: join(tools, 'cache'),
         YARN_REGISTRY: registry,
         YARN_NPM_REGISTRY_SERVER: registry,
       };
