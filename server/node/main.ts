@@ -14,9 +14,9 @@ import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
 import { sendExitReport } from './process/exit-report.ts';
+import { sendToUp } from './process/message-to-up.ts';
 import { answerReplacements } from './process/replace-functions.ts';
 import { standbySteps } from './process/standby.ts';
-import { sendTerminalLine } from './process/terminal-line.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
 import { allocateYoung, keepTicksFast, letThreadsSetHeapLimits, paceCollections } from './process/v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './process/stop-signals.ts';
@@ -78,7 +78,8 @@ async function startAndServe(flags: Flags): Promise<void> {
   const ending = endOnSignal(log, stop, { lock, timeoutMs });
   const { signal } = stop;
   const parts = { config, input, schema, log, metrics, lock, directory, version, signal, ended, ...diskOfTest };
-  node = await startNode({ ...parts, isServed: true, say: sendTerminalLine }).catch((error: unknown) => {
+  const say = (terminalLine: string): void => void sendToUp({ terminalLine });
+  node = await startNode({ ...parts, isServed: true, say }).catch((error: unknown) => {
     // The node was stopped while it waited.
     if (signal.aborted) process.exit(0);
     if (isDiskFailure(error)) ended(error);

@@ -3,11 +3,10 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { healthAt, type Health } from '#server/client/node-health.ts';
 import { readNumber, variableOf } from '#server/config/number-settings.ts';
-import { readExitReport, type ExitReport } from '#server/node/process/exit-report.ts';
+import type { MessageToUp } from '#server/node/process/message-to-up.ts';
 import { replacementsAt, type CodeErrors, type ReplaceFunctions } from '#server/node/process/replace-functions.ts';
 import type { FunctionsCode } from '#server/functions/messages.ts';
 import { allowStep, standbyVariable } from '#server/node/process/standby.ts';
-import { readTerminalLine } from '#server/node/process/terminal-line.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
 import { heapMbFor } from '#server/config/memory.ts';
 import { machineShare } from '#server/observability/machine.ts';
@@ -54,7 +53,7 @@ export interface NodeExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** Set if the node ended because of an error and could report it. */
-  readonly exitReport?: ExitReport;
+  readonly exitReport?: MessageToUp['exitReport'];
 }
 
 /** The flags of the node, by the names that `readConfig` uses. */
@@ -113,16 +112,14 @@ export class NodeProcess {
     this.#standby = null;
     this.#child = child;
     this.#replace = replacementsAt(child);
-    let exitReport: ExitReport | null = null;
-    child.on('message', (message) => {
-      exitReport = readExitReport(message) ?? exitReport;
-      const line = readTerminalLine(message);
-      if (line !== null) this.options.say?.(line);
+    let exitReport: NodeExit['exitReport'];
+    child.on('message', (message: MessageToUp | null) => {
+      exitReport = message?.exitReport ?? exitReport;
+      if (message?.terminalLine !== undefined) this.options.say?.(message.terminalLine);
     });
     child.on('exit', (code, signal) => {
       if (this.#child === child) this.#child = null;
-      const report = (): void =>
-        this.options.onExit?.({ code, signal, ...(exitReport === null ? {} : { exitReport }) });
+      const report = (): void => this.options.onExit?.({ code, signal, ...(exitReport && { exitReport }) });
       // Its last message may not have arrived yet.
       if (child.connected) child.once('disconnect', report);
       else report();
