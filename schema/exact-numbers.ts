@@ -89,7 +89,7 @@ function nameOf(key: number | string | undefined): unknown {
   return typeof key === 'string' && isJson(key) ? JSON.parse(key) : null;
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;

@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import * as is from '../collections/checks.ts';
 import type { NodeId } from '../core/types.ts';
 import { syncFolderNow } from '../storage/disk.ts';
 import {
@@ -141,29 +142,23 @@ export function writeIdentity(folder: string, identity: Identity): void {
 function parseIdentity(path: string, text: string): Identity {
   const damaged = (why: string): IdentityError =>
     new IdentityError('IDENTITY_DAMAGED', `${path} cannot be read: ${why}`);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw damaged('it is not valid JSON');
-  }
-  if (typeof value !== 'object' || value === null) throw damaged('it is not an object');
-  const fields = value as Record<keyof Identity | 'formatVersion', unknown>;
-  if (typeof fields.formatVersion !== 'number') throw damaged('it has no format version');
-  if (fields.formatVersion > joinedFormatVersion) {
+  const fields = is.parsed(is.record, () => text);
+  if (fields === null) throw damaged('it is not a JSON object');
+  const { formatVersion, members, nodeId, state, joined: stored } = fields;
+  if (typeof formatVersion !== 'number') throw damaged('it has no format version');
+  if (formatVersion > joinedFormatVersion) {
     throw new IdentityError(
       'IDENTITY_TOO_NEW',
-      `${path} has format ${fields.formatVersion}, this version of Instaface reads up to ${joinedFormatVersion}`,
+      `${path} has format ${formatVersion}, this version of Instaface reads up to ${joinedFormatVersion}`,
     );
   }
-  const { members, nodeId, state } = fields;
   if (typeof nodeId !== 'string' || !isBootstrapState(state) || !isMembers(members)) {
     throw damaged('node id, state or members are missing');
   }
   const identity = { nodeId: nodeId as NodeId, state, members };
-  if (fields.joined === undefined) return identity;
+  if (stored === undefined) return identity;
   // For stored data of 0.1.0: `lastIndex` may be missing. Then the node must at least reach an entry of the leader's term.
-  const joined = { lastIndex: 0, ...fields.joined };
+  const joined = { lastIndex: 0, ...stored };
   if (!isJoining(joined)) throw damaged('the field `joined` is invalid');
   return { ...identity, joined };
 }

@@ -1,4 +1,5 @@
 import { sql, type CompiledQuery, type Kysely, type RawBuilder, type AliasedSelectQueryBuilder } from 'kysely';
+import * as is from '#consensus/collections/checks.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import { StoreError } from '#server/graph/store-port.ts';
@@ -326,12 +327,8 @@ function withPropertiesOf<Made extends Entity | Association>(row: SqlRow, made: 
 /** Only this program writes these columns, and it always writes objects. Anything else is damage. */
 function jsonAt(row: SqlRow, column: number): object {
   const json = textAt(row, column);
-  try {
-    const value: unknown = JSON.parse(json);
-    if (typeof value === 'object' && value !== null) return value;
-  } catch {
-    // The error is thrown below.
-  }
+  const value = is.parsed(is.record, () => json);
+  if (value !== null) return value;
   throw corrupt(`a JSON object, not ${json.slice(0, 80)}`);
 }
 

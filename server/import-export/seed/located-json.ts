@@ -1,4 +1,4 @@
-import { isKept } from '#schema/exact-numbers.ts';
+import { isJson, isKept } from '#schema/exact-numbers.ts';
 import { parseJson } from '#server/import-export/text/parse-json.ts';
 import { TextFileError } from '#server/import-export/text/text-file-error.ts';
 
@@ -31,15 +31,6 @@ function asOneValue(text: string): string {
   const joined = `[${text.replaceAll(/\}([ \t\r]*\n\s*)\{/g, '},$1{')}]`;
   const isList = text.trimStart().startsWith('{') && !isJson(text) && isJson(joined);
   return isList ? joined : text;
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function isRounded(written: string): boolean {

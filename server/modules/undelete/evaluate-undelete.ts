@@ -99,12 +99,8 @@ function addNeeded(edges: readonly Edge[], context: EvaluationContext): void {
 }
 
 function readRows(text: unknown): Rows {
-  try {
-    const rows: unknown = JSON.parse(String(text));
-    if (isRows(rows)) return rows;
-  } catch {
-    // It is refused below.
-  }
+  const rows = is.parsed(isRows, () => String(text));
+  if (rows !== null) return rows;
   throw new GraphError(
     'BAD_INPUT',
     `rows must be JSON with at most ${operationsMax} entities and ${operationsMax} associations of a backup`,
