@@ -1,5 +1,5 @@
 import type { Graph } from '#server/embedded/start.ts';
-import type { PlanOfList } from '#server/gateway/context/explain-lists.ts';
+import type { PlanOfList } from '#schema/response-report.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const batchLength = 200;

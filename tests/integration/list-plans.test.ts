@@ -2,7 +2,7 @@
 // process, asked by an operator who views as a person.
 import { expect, test } from 'vitest';
 import { sources } from '#server/cache/indexes/index-read.ts';
-import type { PlanOfList } from '#server/gateway/context/explain-lists.ts';
+import type { PlanOfList } from '#schema/response-report.ts';
 import { appWith, change } from '#tests/functions/app-with-functions.ts';
 
 const schema = `

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { useGraphiQL } from '@graphiql/react';
-import { readAnswer, type Answer, type FieldMiss } from '../connection/answers.ts';
+import type { FieldMiss, ResponseReport } from '#schema/response-report.ts';
+import { readAnswer } from '../connection/answers.ts';
 import { formatCount, formatMs } from '../parts/format.ts';
 import { ListPlans } from './list-plans.tsx';
 
@@ -46,14 +47,14 @@ function Misses({ misses }: { readonly misses: readonly FieldMiss[] }): ReactNod
   );
 }
 
-function summaryOf({ runs, cacheMisses, ms }: Answer): string {
+function summaryOf({ runs, cacheMisses, ms }: ResponseReport): string {
   const total = `${formatMs(ms.total)} ms`;
   if (runs === 0) return `${total}, from the cache of responses. Turn on Plans to run it anew.`;
   if (cacheMisses === 0) return `${total}. Nothing was missing in memory.`;
   return `${total}, with ${formatMs(ms.fetch)} ms of waiting for what was not in memory.`;
 }
 
-function answerIn(response: string | null | undefined): Answer | null {
+function answerIn(response: string | null | undefined): ResponseReport | null {
   try {
     return readAnswer((JSON.parse(response ?? '') as { readonly extensions?: object }).extensions);
   } catch {

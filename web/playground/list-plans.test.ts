@@ -2,7 +2,7 @@
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { expect, it } from 'vitest';
-import type { PlanOfList } from '../connection/answers.ts';
+import type { PlanOfList } from '#schema/response-report.ts';
 import { ListPlans } from './list-plans.tsx';
 
 const plan: PlanOfList = {

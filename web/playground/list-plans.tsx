@@ -1,5 +1,5 @@
 import { Fragment, type ReactNode } from 'react';
-import type { PlanOfList } from '../connection/answers.ts';
+import type { PlanOfList } from '#schema/response-report.ts';
 import { countOf, formatCount } from '../parts/format.ts';
 
 interface Props {

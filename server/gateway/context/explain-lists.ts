@@ -3,12 +3,10 @@
  * rules then note what they do, and the notes of all rows are added up by field.
  */
 import type { FieldNode } from 'graphql';
+import type { ListSource, PlanOfList, Wanted } from '#schema/response-report.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { askingField } from './asking-field.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
-
-/** `totals`: a sum, an average, a minimum or a maximum of the whole list. */
-export type Wanted = 'page' | 'count' | 'groups' | 'totals' | 'search';
 
 /** How the rules were applied to a list, as operators read it. */
 const ruleWays = {
@@ -22,30 +20,6 @@ const ruleWays = {
 } as const;
 
 export type RuleWay = keyof typeof ruleWays;
-
-/** Where entries came from. `loaded`: the cache lacked them, so the leader or the database sent them. */
-export interface ListSource {
-  readonly from: 'memory' | 'loaded' | 'database';
-  /** The source in memory, or why memory could not answer. */
-  readonly detail: string;
-}
-
-/** The reads of one field that want the same. It holds names of the schema, but no arguments, aliases or ids. */
-export interface PlanOfList {
-  /** As in `FieldMiss`. */
-  readonly field: string;
-  readonly line: number;
-  readonly wanted: Wanted;
-  /** How often the list was read: once for each row that has the field. */
-  readonly times: number;
-  /** One read may take several ways, and several sources. */
-  readonly rules: readonly { readonly how: string; readonly times: number; readonly entries?: number }[];
-  readonly sources: readonly (ListSource & { readonly times: number })[];
-  /** The work of the indexes in memory, for all reads together. */
-  readonly steps: number;
-  /** How many of the reads have failed. Left out if none has. */
-  readonly failures?: number;
-}
 
 /** Only the first ones of an operation are noted. */
 export const plansMax = 64;

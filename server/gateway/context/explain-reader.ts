@@ -1,7 +1,8 @@
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import type { ExplainedLists, ListSource } from './explain-lists.ts';
+import type { ListSource } from '#schema/response-report.ts';
+import type { ExplainedLists } from './explain-lists.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import { Reader } from './reader.ts';
 

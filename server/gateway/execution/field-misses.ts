@@ -1,21 +1,10 @@
 import type { DocumentNode, FieldNode } from 'graphql';
+import type { FieldMiss } from '#schema/response-report.ts';
 import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { MissPredictor } from '../context/miss-predictor.ts';
 import type { Need } from '../context/reader.ts';
 import { fieldPlacesIn } from '../documents/field-places.ts';
-
-/** Look-ups of one field that memory could not answer, for one reason. It holds names of the schema, but no arguments, aliases or ids. */
-export interface FieldMiss {
-  /** The names of the fields that lead to it: from the root, or from the type of its fragment. */
-  readonly field: string;
-  /** Its line in the document. */
-  readonly line: number;
-  /** `index`: one in the memory of this node, for which the field had to wait. */
-  readonly asked: 'leader' | 'database' | 'index';
-  readonly reason: string;
-  readonly count: number;
-}
 
 /** Only the first ones of an operation are noted. */
 export const fieldMissesMax = 32;

@@ -27,7 +27,7 @@ import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
 import { OperationExecutor, type RequestErrorResult, type ResponseText } from './operation-executor.ts';
 import { planOperation, type OperationRequest } from './operation-plan.ts';
-import type { ResponseReport } from './response-report.ts';
+import type { ResponseReport } from '#schema/response-report.ts';
 import { estimatedBytes } from '../memory/estimates.ts';
 import { MemoryBudget } from '../memory/memory-budget.ts';
 import { evicted } from '../memory/memory-errors.ts';

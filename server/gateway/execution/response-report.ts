@@ -1,44 +1,6 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { NodeRole, NodeService, ReadSession } from '#server/cluster/node-service.ts';
-import type { PlanOfList } from '../context/explain-lists.ts';
-import type { FieldMiss } from './field-misses.ts';
-
-/** The content of `extensions.instaface` in a response. */
-export interface ResponseReport {
-  readonly node: string;
-  readonly role: NodeRole;
-  readonly term: number;
-  /** The log index that the answer is true at, as a decimal string. */
-  readonly index: string;
-  /** For a live query with async fields: the log index of its earliest read. The answer may lack later commits. */
-  readonly shown?: string;
-  /** The commit that an event of a subscription is about. Left out in other answers. */
-  readonly commit?: string;
-  /** Time since this node last heard from the leader: how stale a LOCAL answer may be. 0 on the leader; null: never. */
-  readonly leaderHeardMs: number | null;
-  /** This node has just started, and another one answers faster. */
-  readonly warming?: true;
-  /** Rules bind the client, so the counters and the times below are 0: they would show how many hidden entities the query has met. */
-  readonly hidesFigures?: true;
-  readonly cacheHits: number;
-  readonly cacheMisses: number;
-  readonly leaderFetches: number;
-  readonly databaseFetches: number;
-  readonly runs: number;
-  /** For operators: the fields that asked the leader or the database. Left out if there are none. */
-  readonly misses?: readonly FieldMiss[];
-  /** For operators who ask for them, also as a person: how each list was read. Such an answer hides no figures, and has `misses`. */
-  readonly plans?: readonly PlanOfList[];
-  /** How many plans the answer does not list, since there are too many. Left out if it lists all. */
-  readonly plansLeftOut?: number;
-  /** For operators: why other clients cannot get the answer of this query from the cache. Left out if they can. */
-  readonly notShared?: string;
-  /** Fields whose lists may be incomplete, since finding all items would take too long. Left out if there are none. */
-  readonly partial?: readonly string[];
-  /** How many errors the answer does not list, since there are too many. Left out if it lists all. */
-  readonly errorsLeftOut?: number;
-  readonly ms: { readonly total: number; readonly wait: number; readonly fetch: number; readonly execute: number };
-}
+import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
+import type { ResponseReport } from '#schema/response-report.ts';
 
 const hiddenStatsText = JSON.stringify({
   hidesFigures: true,

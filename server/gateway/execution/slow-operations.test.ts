@@ -5,7 +5,7 @@ import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { TestGateway } from '../testing/test-gateway.ts';
 import { fieldMissesMax } from './field-misses.ts';
-import type { ResponseReport } from './response-report.ts';
+import type { ResponseReport } from '#schema/response-report.ts';
 import { linesPerMinuteMax } from './slow-operations.ts';
 
 stopClock();

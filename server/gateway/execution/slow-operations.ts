@@ -1,7 +1,7 @@
 import type { Log } from '#server/observability/logger.ts';
 import { rootFields } from '../documents/root-fields.ts';
 import type { OperationRequest } from './operation-plan.ts';
-import type { ResponseReport } from './response-report.ts';
+import type { ResponseReport } from '#schema/response-report.ts';
 
 /** On an overloaded node every operation is slow, and a line for each would make it worse. */
 export const linesPerMinuteMax = 30;
