@@ -51,7 +51,7 @@ export class GraphStage {
   /** Adds one page of entities, newest first. */
   addEntities(lines: readonly EntityLine[]): void {
     this.#map.atomically(() => {
-      this.#addPage('entities', lines.toReversed());
+      this.#addPage('entities', lines);
       for (const line of lines) this.#map.set(line.id, this.form.nameOf(line));
     });
     this.entityCount += lines.length;
@@ -88,7 +88,7 @@ export class GraphStage {
     this.#addPage('associations', this.#associations.splice(0));
     await this.#write({ kind: 'graph', version: graphFileVersion, ...of });
     for (let page = this.#pageCounts.entities - 1; page >= 0; page -= 1)
-      for (const line of this.#linesAt(`entities ${page}`))
+      for (const line of this.#linesAt(`entities ${page}`).toReversed())
         await this.#write(this.form.holdsFiles && line.kind === 'entity' ? await this.#withFiles(line) : line);
     const counts = { associations: 0, leftOut: 0 };
     for (let page = 0; page < this.#pageCounts.associations; page += 1)

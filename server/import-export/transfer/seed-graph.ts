@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import { globalIdOrNull } from '#server/graph/opaque-text.ts';
 import { stringOrJson } from '#server/import-export/formats/json-values.ts';
-import { parseLocatedJson } from '#server/import-export/seed/located-json.ts';
+import { parseLocatedJson, type LocatedJson } from '#server/import-export/seed/located-json.ts';
 import { readSeed } from '#server/import-export/seed/seed-entities.ts';
 import { FormatError } from '#server/import-export/formats/format-error.ts';
 import type { SeedEntity, SeedLink, Values } from '#server/import-export/seed/seed-types.ts';
@@ -48,13 +48,14 @@ type Found = Awaited<ReturnType<typeof findPresent>>;
 /** Writes the entities of a file that the graph lacks, and gives the others the values of the file. */
 export async function seedGraph(options: SeedOptions): Promise<SeedSummary> {
   using temporary = new DisposableStack();
-  const source = await openSource(options.file, temporary);
-  return await refusing(options, writeSeed(source, options), 'Nothing was written.');
+  const { file } = options;
+  const source = await openSource(file, temporary);
+  const json = parseLocatedJson(file, await readUnpackedText(file, createReadStream(source.path)));
+  return await refusing(options, writeSeed(json, source, options), 'Nothing was written.');
 }
 
-async function writeSeed(source: ImportSource, options: SeedOptions): Promise<SeedSummary> {
+async function writeSeed(json: LocatedJson, source: ImportSource, options: SeedOptions): Promise<SeedSummary> {
   const { file, type, urls } = options;
-  const json = parseLocatedJson(file, await readUnpackedText(file, createReadStream(source.path)));
   const target = await openTarget(urls);
   const [client] = target.clients;
   const { maySetCreatedAt, entityTypes: types } = target.declared;
