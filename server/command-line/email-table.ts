@@ -1,6 +1,6 @@
 /** Reads the names and email addresses from a table of people, for `account --emails`. */
 import { UsageError } from '#server/config/usage-error.ts';
-import { isMissing, isSurelyMissing } from '#server/import-export/formats/cell-values.ts';
+import { isMissing } from '#server/import-export/formats/cell-values.ts';
 import { withoutApostrophe } from '#server/import-export/formats/column.ts';
 import { plain } from '#server/import-export/formats/columns.ts';
 import { tableRows } from '#server/import-export/formats/table-form.ts';
@@ -31,7 +31,7 @@ export function emailRows(text: string, key: string): readonly EmailRow[] {
     if (cells.slice(titles.length).some((cell) => cell !== ''))
       return { line, problem: `it has ${cells.length} values where ${titles.length} are expected` };
     const [name = '', email = ''] = [cells[columns.name], cells[columns.email]];
-    if (isSurelyMissing(email) || isMissing(email)) return { line, name, email: null };
+    if (isMissing(email)) return { line, name, email: null };
     if (name === '') return { line, problem: 'the name is missing' };
     return { line, name: withoutApostrophe(name), email: withoutApostrophe(email) };
   });

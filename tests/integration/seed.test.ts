@@ -307,6 +307,10 @@ test.each<readonly [content: unknown, message: RegExp]>([
   expect(await graph.query('{ neighbour(email: "ada@wrong") { name } }')).toEqual({ neighbour: null });
 });
 
+test('a seed that is no JSON has the code of a bad file', async () => {
+  await expect(seed('{ "Ride": [')).rejects.toMatchObject({ code: 'BAD_FILE' });
+});
+
 test('a seed that the cluster refuses after a commit says what it has written', async () => {
   const people = Array.from({ length: 1_000 }, (_, nth) => ({ email: `${nth}@partly`, name: 'Part' }));
   expect(await refusal(JSON.stringify({ Neighbour: [...people, { email: 'last@partly' }] }))).toMatch(
