@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import type { InlineConfig } from 'vitest/node';
 import { LongestFirst } from './tests/support/longest-first.ts';
 import { tierOf, tiers } from './tests/support/tiers.ts';
 
@@ -8,32 +9,28 @@ const chosenTiers: readonly string[] = process.env['TEST_TIERS']?.split(',') ?? 
 const files = globSync('{schema,consensus,server,bot,web,tests}/**/*.test.{ts,tsx}')
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => chosenTiers.includes(tierOf(file)));
-const {
-  shared = [],
-  smallBounds = [],
-  web = [],
-  mockedWeb = [],
-  tidy = [],
-  compose = [],
-  system = [],
-} = Object.groupBy(files, projectOf);
+const filesByProject = Object.groupBy(files, projectOf);
 
 /** A project says how its files run. */
-function projectOf(file: string) {
+function projectOf(file: string): string {
   const text = readFileSync(file, 'utf8');
-  if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mockedWeb' : 'web';
+  if (file.startsWith('web/')) return /\bvi\./.test(text) ? 'mocked web' : 'web';
   if (file.startsWith('tests/tidy/')) return 'tidy';
   if (/^tests\/e2e\/(compose|deploying|operating)\./.test(file)) return 'compose';
+  const shared = file.startsWith('tests/') ? /^tests\/(functions|indexes|integration)\//.exec(file)?.[1] : 'server';
   // A fake clock would also catch the timers of work that an earlier file has begun in the same process. A mock would outlive its file.
-  if (/useFakeTimers|vi\.mock\(/.test(text)) return 'system';
-  if (file.includes('/small-bounds.') || text.includes('/small-bounds.ts')) return 'smallBounds';
-  // The second collects all garbage, which takes long in a process that has run other files.
-  return /^tests\/(e2e|faults|manual|processes)\/|\/disconnected-clients\./.test(file) ? 'system' : 'shared';
+  if (shared === undefined || /useFakeTimers|vi\.mock\(/.test(text)) return 'system';
+  // It collects all garbage, which takes long in a process that has run other files.
+  if (file.includes('/disconnected-clients.')) return 'system';
+  return `${file} ${text}`.includes('/small-bounds.') ? 'small bounds' : shared;
+}
+
+function project(name: string, options: InlineConfig = {}) {
+  return { extends: true, test: { name, include: filesByProject[name] ?? [], ...options } } as const;
 }
 
 // Vite runs the modules, since Node cannot run JSX.
 const likeBrowser = { setupFiles: ['web/testing/browser-globals.ts'], experimental: { viteModuleRunner: true } };
-const smallBoundsEnv = { INSTAFACE_TEST_SMALL_BOUNDS: '1' };
 const support = (name: string): string => fileURLToPath(new URL(`tests/support/${name}`, import.meta.url));
 
 export default defineConfig({
@@ -41,15 +38,16 @@ export default defineConfig({
   resolve: { alias: [{ find: /^graphql$/, replacement: import.meta.resolve('graphql') }] },
   test: {
     projects: [
-      // Loading and compiling the modules again for each file would take longer than most tests. So these leave nothing global behind.
-      { extends: true, test: { name: 'shared', include: shared, isolate: false } },
-      { extends: true, test: { name: 'small bounds', include: smallBounds, isolate: false, env: smallBoundsEnv } },
-      { extends: true, test: { name: 'web', include: web, ...likeBrowser, isolate: false } },
-      { extends: true, test: { name: 'mocked web', include: mockedWeb, ...likeBrowser } },
-      { extends: true, test: { name: 'tidy', include: tidy } },
+      // Loading the modules again for each file would take longer than most tests. So these leave nothing global behind.
+      // A process gets slower with each file that it has run, so each project has its own.
+      ...['server', 'functions', 'indexes', 'integration'].map((name) => project(name, { isolate: false })),
+      project('small bounds', { isolate: false, env: { INSTAFACE_TEST_SMALL_BOUNDS: '1' } }),
+      project('web', { ...likeBrowser, isolate: false }),
+      project('mocked web', likeBrowser),
+      project('tidy'),
       // All containers together may get only the CPU share of one process. They must be ready in time, so no other suite runs beside them.
-      { extends: true, test: { name: 'compose', include: compose, fileParallelism: false } },
-      { extends: true, test: { name: 'system', include: system } },
+      project('compose', { fileParallelism: false }),
+      project('system'),
     ],
     environment: 'node',
     globalSetup: support('build-program.ts'),

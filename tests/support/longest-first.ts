@@ -5,7 +5,6 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const longFiles = [
   'tests/product/product.test.ts',
   'tests/manual/failed-deployments.test.ts',
-  'tests/product/rules.test.ts',
   'tests/processes/product.test.ts',
   'tests/simulation/cluster/cluster-simulation.test.ts',
   'tests/processes/large-queries.test.ts',
@@ -13,6 +12,8 @@ const longFiles = [
   'tests/integration/heap-estimates.test.ts',
   'tests/product/schema-changes.test.ts',
   'tests/manual/tutorial.ci.test.ts',
+  'tests/releases/released-data.test.ts',
+  'tests/product/rules.test.ts',
 ];
 
 /** In a new clone, Vitest starts the largest files first. The longest tests have small files, and would run alone at the end. */
