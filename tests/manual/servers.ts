@@ -12,7 +12,8 @@ export const ownAddress = '10.0.0.9';
 const boot = `set -e
   cd /run/servers/$1
   read -r pid _ < /proc/self/stat && echo $pid > pid
-  mount -t overlay -o lowerdir=/,upperdir=upper,workdir=work overlay root
+  # Without xino, a folder gets another inode number when it leaves the cache, and tar takes it for renamed.
+  mount -t overlay -o lowerdir=/,upperdir=upper,workdir=work,xino=on overlay root
   cd root
   if [ ! -e etc/prepared ]; then
     rm -rf etc/systemd/system/* usr/lib/systemd/system/*.wants usr/lib/systemd/system-generators
