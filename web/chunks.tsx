@@ -126,7 +126,6 @@ export const StatusPictures = inChunk(
   optional,
 );
 export const StatusTools = inChunk(later('StatusTools'), null, optional);
-export const RepliedTo = inChunk(later('RepliedTo'), null, optional);
 export const PersonProperties = inChunk(later('PersonProperties'));
 export const Friendship = inChunk(later('Friendship'), null);
 /** The space of its button is kept free until it has loaded. */

@@ -31,5 +31,4 @@ export { Friendship } from './social/people/friendship.tsx';
 export { NobodyHere } from './social/people/nobody-here.tsx';
 export { PersonProperties } from './social/people/person-properties.tsx';
 export { PersonPicture, StatusPictures } from './social/pictures/shown-pictures.tsx';
-export { RepliedTo } from './social/replies.tsx';
 export { StatusPage } from './social/status-page.tsx';

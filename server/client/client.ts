@@ -85,6 +85,7 @@ export class Client implements Operations {
     this.#learnsUrls = typeof url === 'string';
     this.connection = new Connection(typeof url === 'string' ? [url] : url, {
       leavesSilent: options.leavesSilent ?? true,
+      atLeast: options.atLeast,
       token: (isRefused) => this.token(isRefused),
       onOpen: (acknowledged) => {
         options.onOpen?.(acknowledged);

@@ -76,6 +76,8 @@ export interface ConnectionOptions {
   readonly leavesSilent: boolean;
   /** `isRefused`: a node has refused the last token. */
   readonly token: (isRefused: boolean) => Promise<string | null>;
+  /** The log index that a stream must begin at. Null: any. Default: `seen`. */
+  readonly atLeast?: (() => string | null) | undefined;
   readonly onOpen: (acknowledged: unknown) => void;
 }
 
@@ -411,7 +413,8 @@ export class Connection {
     const { isLive, extensions, variables, ...operation } = stream.request;
     // A document with an argument `fromCommit` of its own continues by this variable.
     const continued = stream.arrived > 0 ? { ...variables, fromCommit: stream.commit } : { ...variables };
-    const own = { live: isLive, atLeast: String(this.#seen), fromCommit: stream.commit };
+    const { atLeast = () => String(this.#seen) } = this.#options;
+    const own = { live: isLive, atLeast: atLeast() ?? undefined, fromCommit: stream.commit };
     const instaface = Object.assign({}, extensions?.['instaface'], own);
     const payload = { ...operation, variables: continued, extensions: { ...extensions, instaface } };
     this.#send({ id, type: 'subscribe', payload });

@@ -40,7 +40,12 @@ export class LiveListStore<Data, Edge extends ListEdge> {
   /** Null while no component shows the list. */
   #reader: { readonly listener: () => void; isReading: boolean; isOutdated: boolean } | null = null;
 
-  constructor(graph: Client, query: AnyDocument | null, variables: object, options: LiveListOptions<Data, Edge>) {
+  constructor(
+    graph: Pick<Client, 'watch'>,
+    query: AnyDocument | null,
+    variables: object,
+    options: LiveListOptions<Data, Edge>,
+  ) {
     const { list, repeats = false, from = null } = options;
     this.#isIdle = query === null;
     this.#from = from;

@@ -82,7 +82,7 @@ export function useLive(graph: Client, document: AnyDocument | null, variables?:
  * const { edges, hasMore, loadMore } = useLiveList(graph, Statuses, { first: 20 }, { list });
  */
 export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariables>(
-  graph: Client,
+  graph: Pick<Client, 'watch'>,
   document: TypedDocument<Data, Variables> | string | null,
   variables: NoInfer<Omit<Variables, 'after'>>,
   options: LiveListOptions<Data, Edge>,

@@ -110,7 +110,7 @@ export interface WatchedPage {
 
 const delayMs = Number(process.env['TEST_BROWSER_DELAY_MS'] ?? 0);
 
-/** Delays requests and their answers at random, mostly a little. Delays end at multiples of 50 ms, so answers often arrive together. */
+/** Delays requests, their answers and the messages of WebSockets at random, mostly a little. Delays end at multiples of 50 ms, so answers often arrive together. */
 export async function delayRequests(context: BrowserContext, msMax: number): Promise<void> {
   await context.addInitScript(`{
     const [send, after] = [fetch, setTimeout];
@@ -120,6 +120,12 @@ export async function delayRequests(context: BrowserContext, msMax: number): Pro
     });
     // A page that is being closed runs no timers.
     window.fetch = (url, init) => (init?.keepalive ? send(url, init) : delay().then(() => send(url, init)).finally(delay));
+    // A WebSocket keeps the order of its messages.
+    const { set } = Object.getOwnPropertyDescriptor(WebSocket.prototype, 'onmessage');
+    Object.defineProperty(WebSocket.prototype, 'onmessage', { set(listener) {
+      let last;
+      set.call(this, (event) => (last = Promise.all([last, delay()]).then(() => listener(event))));
+    } });
   }`);
 }
 
@@ -134,6 +140,18 @@ export async function holdOperation(page: Page, name: string, part: 'request' | 
     return response === null ? route.continue() : route.fulfill({ response });
   });
   return { held: held.promise, release: released.resolve };
+}
+
+/** Holds back the live queries of this name until `release` is called. Call it before the page is loaded. */
+export async function holdLiveQuery(page: Page, name: string) {
+  const released = Promise.withResolvers<void>();
+  await page.routeWebSocket('**/graphql', (socket) => {
+    const node = socket.connectToServer();
+    socket.onMessage((message) =>
+      message.includes(`query ${name}(`) ? released.promise.then(() => node.send(message)) : node.send(message),
+    );
+  });
+  return { release: released.resolve };
 }
 
 /** Motion is reduced unless a test asks for it. Without a GPU it takes much of a core, and axe would measure colours while they fade in. */

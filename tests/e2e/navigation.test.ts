@@ -56,37 +56,24 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('of a person go on counting new posts after the node has dropped their history', async () => {
+  it('of a person go on counting new posts after the node has ended their live queries', async () => {
     const { page, close } = await openPage(suite.browser);
-    /** The variables of the subscription whose commits are gone. The client asks for them twice. */
-    let lost = '';
     let refusals = 0;
     await page.routeWebSocket('**/graphql', (socket) => {
       const node = socket.connectToServer();
       socket.onMessage((message) => {
-        const { id, type, payload } = JSON.parse(String(message)) as {
-          readonly id?: string;
-          readonly type: string;
-          readonly payload?: { readonly query: string; readonly variables?: object };
-        };
-        const asked = JSON.stringify(payload?.variables);
-        const isMeant = type === 'subscribe' && payload?.query.includes('associationsChanged') === true;
-        if (lost === '' && isMeant && asked.includes(`"${suite.graph.people[0]?.id}"`)) lost = asked;
-        if (!isMeant || asked !== lost || refusals === 2) return node.send(message);
+        if (!message.includes('"countsNew":true') || refusals === 2) return node.send(message);
         refusals += 1;
-        const errors = [{ message: 'These commits are gone.', extensions: { code: 'HISTORY_GONE' } }];
+        const { id } = JSON.parse(String(message)) as { readonly id: string };
+        const errors = [{ message: 'There are too many subscriptions.', extensions: { code: 'OVERLOADED' } }];
         socket.send(JSON.stringify({ id, type: 'error', payload: errors }));
       });
     });
-    // Only what was committed after the list was read is new.
-    const isReadAgain = page.waitForResponse(
-      (response) => refusals === 2 && (response.request().postData()?.includes('query PersonTimeline') ?? false),
-    );
     await page.goto(`${suite.cluster.urls[0]}/u/${suite.graph.people[0]?.id}`);
     await page.locator('[data-card]').first().waitFor();
-    await isReadAgain;
     await post(suite.graph.people[0]?.id, 'Three');
     await page.getByRole('button', { name: /^1 new/ }).waitFor();
+    expect(refusals).toBe(2);
     await close();
   });
 
@@ -118,11 +105,10 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     );
     const { page, close } = await openPage(suite.browser);
     await page.goto(`${url}/u/${friend?.id}?view=friends`);
-    const link = page.getByRole('link', { name: /Soon Gone/ });
-    await link.waitFor();
     await expect.poll(() => page.title()).toBe(`${friend?.name} · Instaface`);
+    await page.getByRole('link', { name: /Soon Gone/ }).click();
+    await expect.poll(() => page.title()).toBe('Soon Gone · Instaface');
     await askForData(url, 'mutation ($id: ID!) { deleteUser(input: { id: $id }) { commit { index } } }', { id });
-    await link.click();
     await page.getByRole('heading', { name: 'User not found' }).waitFor();
     await expect.poll(() => page.title()).toBe('Person · Instaface');
     await close();

@@ -6,7 +6,7 @@ import { seededRandom } from '#consensus/core/testing/network.ts';
 import { scaled } from '#consensus/collections/testing/scale.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
-import { actAs, delayRequests, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, delayRequests, findChromium, holdLiveQuery, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -83,31 +83,22 @@ describeWithService('a slow network', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('announces a change that came after a list was read, and before its owner was', async () => {
+  it('says that a part is late, and announces a change that came after a list was read, and before its owner was', async () => {
     const { page, close } = await openPage(suite.browser);
-    await page.goto(suite.cluster.urls[0] ?? '');
-    await page.locator(status).first().waitFor();
-    const person = await holdOperation(page, 'Person', 'request');
-    const timeline = await holdOperation(page, 'PersonTimeline', 'answer');
-    await page
-      .getByRole('complementary', { name: 'Most connected' })
-      .getByRole('link', { name: /Barbara/ })
-      .click();
-    await timeline.held;
-    const { postStatus } = await ask<{ postStatus: { commit: { index: string } } }>(
-      `mutation { postStatus(input: { text: "Between", author: "${personId(2)}" }) { commit { index } } }`,
-    );
+    const person = await holdLiveQuery(page, 'Person');
+    await page.goto(`${suite.cluster.urls[0]}/u/${personId(2)}`);
+    await page.locator('[data-card]').first().waitFor({ state: 'attached' });
+    await ask(`mutation { postStatus(input: { text: "Between", author: "${personId(2)}" }) { __typename } }`);
+    await page.getByText('Some of this page is not up to date.').waitFor();
     person.release();
-    // The footer is hidden while a list loads.
-    await page.locator('.cost').getByText(`at #${postStatus.commit.index}`).waitFor({ state: 'attached' });
-    timeline.release();
+    await page.getByText('Some of this page is not up to date.').waitFor({ state: 'detached' });
     await expect.poll(() => page.locator(pill).allTextContents(), waiting).toEqual(['1 new post or like']);
     await close();
   });
 
   it('draws the graph of a person only below their name, so that it does not jump', async () => {
     const { page, close } = await openPage(suite.browser);
-    const person = await holdOperation(page, 'Person', 'request');
+    const person = await holdLiveQuery(page, 'Person');
     await page.goto(`${suite.cluster.urls[0]}/u/${personId(0)}?view=graph`);
     const stage = page.locator('.ego-stage');
     await stage.waitFor({ state: 'attached' });

@@ -9,9 +9,9 @@ import {
   type Session,
 } from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/format.ts';
-import { keepExtensions } from './answer-order.ts';
-import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
+import { indexInAddress, notingAnswers } from './answers.ts';
 import { isBesideApp } from './beside-app.ts';
+import { keptAnswers } from './kept-answers.ts';
 import {
   hasAccounts,
   isNamedByEmail,
@@ -21,7 +21,6 @@ import {
   signsInByLink,
 } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
-import { graphCache } from './urql-cache.ts';
 import { viewAs, viewedPerson } from './viewed-person.ts';
 
 /**
@@ -50,8 +49,12 @@ const QUERY_TIMEOUT_MS = 10_000;
 
 /** True while the connected node is unplugged or the cluster does not accept changes. Queries then accept whatever data the node has. */
 let mayBeStale = false;
-export function allowStale(allow: boolean): void {
+
+/** `appliedIndex`: the state of the connected node. Live queries that wait for a later one begin again. */
+export function allowStale(allow: boolean, appliedIndex: number): void {
+  const isWaitingInVain = allow && !mayBeStale && appliedIndex < Number(wantedIndex());
   mayBeStale = allow;
+  if (isWaitingInVain) connection.retryNow();
 }
 
 /** The log index that answers must include: the latest that the page has shown, or the entry named in the URL. Null: any. */
@@ -162,24 +165,16 @@ async function onceConnected<Result>(result: Result): Promise<Result> {
 /** How a mutation is sent: in `sending` of its context. */
 export type SendingOptions = Pick<Operation, 'keepalive' | 'timeoutMs' | 'unansweredMs'>;
 
-const transport = urqlTransport(graph);
+/** Carries out any operation of the page. urql uses it, and so do the lists of the social graph. */
+export const send = notingAnswers(graph.subscribe);
 
-/** Queries, mutations and subscriptions with a cache of the graph. */
+const transport = urqlTransport({ subscribe: send });
+
+/** Queries, live queries and mutations. */
 export const urqlClient = new Client({
   url: `${nodeRoot}/graphql`,
-  preferGetMethod: false,
   exchanges: [
-    keepExtensions,
-    mapExchange({
-      onResult: (result) => {
-        const answer = readAnswer(result.extensions);
-        const { kind, query, variables } = result.operation;
-        // Queries about the schema say nothing about the page.
-        if (answer !== null && kind === 'query' && !('declared' in (result.data ?? {})))
-          lastAnswer.set({ ...answer, query, variables });
-      },
-    }),
-    graphCache,
+    keptAnswers,
     mapExchange({
       onResult: (result) => {
         const isAfterOutage = clusterId !== null && connection.state.kind !== 'live';

@@ -4,7 +4,7 @@ import { createElement } from 'react';
 import { Client, fetchExchange, gql, Provider } from 'urql';
 import { expect, it, vi } from 'vitest';
 import { runHook } from '#server/client/testing/run-hook.ts';
-import { graphCache } from './urql-cache.ts';
+import { keptAnswers } from './kept-answers.ts';
 import { useSteadyQuery } from './steady-query.ts';
 
 vi.hoisted(() => {
@@ -32,7 +32,7 @@ function shown(answers: Record<string, string>) {
   const client = new Client({
     url: 'http://10.0.0.1:4000/graphql',
     preferGetMethod: false,
-    exchanges: [graphCache, fetchExchange],
+    exchanges: [keptAnswers, fetchExchange],
     fetch: (_url, init) => {
       const body = JSON.parse(typeof init?.body === 'string' ? init.body : '') as { variables: { id: string } };
       const { id } = body.variables;

@@ -1,6 +1,6 @@
 /** Makes the queries for entities of any type, in the words of the schema. The playground can show them. */
 import { gql, type TypedDocumentNode } from 'urql';
-import type { Page } from '../social/lists/paged-list.tsx';
+import type { Page } from '../social/lists/use-held-list.ts';
 import { labelOf, labelOfType, listedOf } from './entity-types.ts';
 import type { Association, EntityType, Labelled, Mutation } from './entity-types.ts';
 

@@ -5,7 +5,7 @@ import { useLive, type LiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
 import { formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
-import type { Page } from '../social/lists/paged-list.tsx';
+import type { Page } from '../social/lists/use-held-list.ts';
 import { useApp } from './app/use-app.ts';
 import { countDocument, type Entity, type ListVariables } from './entity-documents.ts';
 import { labelOfType, listedOf, type EntityType, type Labelled } from './entity-types.ts';

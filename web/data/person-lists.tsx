@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { OWN_EDGE_TYPES, REQUEST_TYPES } from '../social/actions/own-edges.ts';
+import { OWN_EDGE_TYPES } from '../social/actions/own-edges.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { AssociationList, ListCount } from './association-lists.tsx';
 import { entityDocument } from './entity-documents.ts';
@@ -11,7 +11,7 @@ import { useRights } from './own-rights.ts';
 import '../styles/data.css';
 
 /** The lists of a person that the page of the person shows by itself. */
-const builtIn: ReadonlySet<string> = new Set([...OWN_EDGE_TYPES, ...REQUEST_TYPES, 'posted']);
+const builtIn: ReadonlySet<string> = new Set([...OWN_EDGE_TYPES, 'posted']);
 
 function listsOf({ associations }: EntityType): EntityType['associations'] {
   return associations.filter(({ type, isList }) => isList && !builtIn.has(type));

@@ -5,14 +5,31 @@ import { gql } from 'urql';
 type Exact<T extends { [key: string]: unknown }> = { [K in keyof T]: T[K] };
 /** Internal type. DO NOT USE DIRECTLY. */
 export type Incremental<T> = T | { [P in keyof T]?: P extends ' $fragmentName' | '__typename' ? T[P] : never };
-/** The kinds of changes. */
-export type ChangeKind =
-  /** Created or added. */
-  | 'ADDED'
-  /** Its properties or its time changed. */
-  | 'CHANGED'
-  /** Deleted or removed. */
-  | 'REMOVED';
+/** Conditions on a time. All of them must hold. */
+export type DateTimeFilter = {
+  /** It is this time. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It is later. */
+  gt?: string | null | undefined;
+  /** It is not earlier. */
+  gte?: string | null | undefined;
+  /** It is one of these times, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** It is earlier. */
+  lt?: string | null | undefined;
+  /** It is not later. */
+  lte?: string | null | undefined;
+};
+
+/** Conditions on an id. */
+export type IdFilter = {
+  /** It is this id. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It is one of these ids, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** Whether it is the id of the entity that the client acts as. For a client without one, no id is. */
+  isMe?: boolean | null | undefined;
+};
 
 /** A like. */
 export type LikeInput = {
@@ -39,6 +56,40 @@ export type Role =
   /** Asks the others whether it could win an election, before it starts one. */
   | 'PRE_CANDIDATE';
 
+/** Conditions on entities of the type Status. All of them must hold. */
+export type StatusFilter = {
+  /** All of these hold. */
+  and?: Array<StatusFilter> | null | undefined;
+  /** The user who posted it. Null if that user was deleted. */
+  author?: UserFilter | null | undefined;
+  /** When the entity was created. */
+  createdAt?: DateTimeFilter | null | undefined;
+  /** The id. */
+  id?: IdFilter | null | undefined;
+  /** The status to which this one replies. Null if it is no reply, or if that status was deleted. */
+  inReplyTo?: StatusFilter | null | undefined;
+  /** The users who like it, the latest like first. */
+  likedBy?: UserListFilter | null | undefined;
+  /** This does not hold. */
+  not?: StatusFilter | null | undefined;
+  /** At least one of these holds. */
+  or?: Array<StatusFilter> | null | undefined;
+  /** The statuses that reply to this one, the latest first. */
+  replies?: StatusListFilter | null | undefined;
+  /** When the entity was last changed. */
+  updatedAt?: DateTimeFilter | null | undefined;
+};
+
+/** Conditions on a list of Status. All of them must hold. */
+export type StatusListFilter = {
+  /** All entities of the list meet these conditions. This holds for an empty list, too. */
+  every?: StatusFilter | null | undefined;
+  /** No entity of the list meets all of these conditions. */
+  none?: StatusFilter | null | undefined;
+  /** At least one entity of the list meets these conditions. */
+  some?: StatusFilter | null | undefined;
+};
+
 /** The kinds of items in a timeline. */
 export type TimelineKind =
   /** The user liked the status. */
@@ -56,35 +107,37 @@ export type UnlikeInput = {
   user: string;
 };
 
-export type PersonLiveQueryVariables = Exact<{
-  id: string;
-}>;
+/** Conditions on entities of the type User. All of them must hold. */
+export type UserFilter = {
+  /** All of these hold. */
+  and?: Array<UserFilter> | null | undefined;
+  /** When the entity was created. */
+  createdAt?: DateTimeFilter | null | undefined;
+  /** The friends of this user, the latest friendship first. Friendships are symmetric. */
+  friends?: UserListFilter | null | undefined;
+  /** The id. */
+  id?: IdFilter | null | undefined;
+  /** The statuses that this user likes, the latest like first. */
+  likes?: StatusListFilter | null | undefined;
+  /** This does not hold. */
+  not?: UserFilter | null | undefined;
+  /** At least one of these holds. */
+  or?: Array<UserFilter> | null | undefined;
+  /** The statuses of this user, newest first. */
+  statuses?: StatusListFilter | null | undefined;
+  /** When the entity was last changed. */
+  updatedAt?: DateTimeFilter | null | undefined;
+};
 
-
-export type PersonLiveQuery = { user: { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
-
-export type MostConnectedLiveQueryVariables = Exact<{
-  first: number;
-}>;
-
-
-export type MostConnectedLiveQuery = { mostConnected: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null } | null> };
-
-export type EdgeChangesSubscriptionVariables = Exact<{
-  from: Array<string> | string;
-  types?: Array<string> | string | null | undefined;
-  fromCommit?: string | null | undefined;
-}>;
-
-
-export type EdgeChangesSubscription = { associationsChanged: { from: string, type: string, to: string, kind: ChangeKind, commit: { index: string } } };
-
-export type StatusPostedSubscriptionVariables = Exact<{
-  fromCommit?: string | null | undefined;
-}>;
-
-
-export type StatusPostedSubscription = { statusPosted: { entityId: string, commit: { index: string } } };
+/** Conditions on a list of User. All of them must hold. */
+export type UserListFilter = {
+  /** All entities of the list meet these conditions. This holds for an empty list, too. */
+  every?: UserFilter | null | undefined;
+  /** No entity of the list meets all of these conditions. */
+  none?: UserFilter | null | undefined;
+  /** At least one entity of the list meets these conditions. */
+  some?: UserFilter | null | undefined;
+};
 
 export type ClusterStateSubscriptionVariables = Exact<{ [key: string]: never; }>;
 
@@ -98,41 +151,31 @@ export type DeclaredQuery = { declared: { social: boolean, entityTypes: Array<{ 
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
 export type CommitNoteFragment = { index: string, term: number, leader: string, replayed: boolean };
-
-export type OwnEdgesQueryVariables = Exact<{
-  me: string;
-  type: string;
-  to: Array<string> | string;
-  first: number;
-}>;
-
-
-export type OwnEdgesQuery = { associations: { edges: Array<{ node: { id: string } | null }> } | null };
-
-export type LikeCountsFragment = { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
 
 export type LikeStatusMutationVariables = Exact<{
   input: LikeInput;
 }>;
 
 
-export type LikeStatusMutation = { likeStatus: { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type LikeStatusMutation = { likeStatus: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type UnlikeStatusMutationVariables = Exact<{
   input: UnlikeInput;
 }>;
 
 
-export type UnlikeStatusMutation = { unlikeStatus: { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type UnlikeStatusMutation = { unlikeStatus: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type PersonHeadFragment = { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null };
 
@@ -159,21 +202,29 @@ export type PersonByHandleQuery = { user: { id: string, handle: string, name: st
 
 export type PersonTimelineQueryVariables = Exact<{
   id: string;
-  first: number;
+  reader: UserFilter;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type PersonTimelineQuery = { user: { id: string, timeline: { edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonTimelineQuery = { user: { timeline: { countBefore?: number | null, edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PersonLikesQueryVariables = Exact<{
   id: string;
-  first: number;
+  reader: UserFilter;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type PersonLikesQuery = { user: { id: string, likes: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonLikesQuery = { user: { likes: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type AvoidedPeopleQueryVariables = Exact<{
   me: string;
@@ -187,34 +238,31 @@ export type AvoidedPeopleQuery = { associations: { edges: Array<{ node:
        | null }> } | null };
 
 export type RecentStatusesQueryVariables = Exact<{
-  first: number;
+  reader: UserFilter;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type RecentStatusesQuery = { statuses: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFeedQueryVariables = Exact<{
   id: string;
-  first: number;
+  reader: UserFilter;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type PersonFeedQuery = { user: { id: string, feed: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
-export type FeedLiveQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type FeedLiveQuery = { user: { id: string, feed: { edges: Array<{ node: { id: string, createdAt: string, updatedAt: string, version: string } | null }> } | null } | null };
-
-export type PersonWithFriendsFragment = { id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null };
-
-export type MostConnectedQueryVariables = Exact<{
-  first: number;
-}>;
+export type MostConnectedQueryVariables = Exact<{ [key: string]: never; }>;
 
 
 export type MostConnectedQuery = { mostConnected: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null } | null> };
@@ -249,6 +297,22 @@ export const ListedPersonFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<ListedPersonFragment, unknown>;
+export const ConversationFragmentDoc = gql`
+    fragment Conversation on Status {
+  id
+  inReplyTo {
+    id
+    text
+    author {
+      id
+      name
+    }
+  }
+  replies {
+    totalCount
+  }
+}
+    ` as unknown as DocumentNode<ConversationFragment, unknown>;
 export const StatusCardFragmentDoc = gql`
     fragment StatusCard on Status {
   id
@@ -259,9 +323,13 @@ export const StatusCardFragmentDoc = gql`
   author {
     ...PersonLine
   }
-  likedBy(first: 1) {
+  likedBy {
     totalCount
   }
+  ownLike: likedBy(where: $reader) {
+    totalCount
+  }
+  ...Conversation
 }
     ` as unknown as DocumentNode<StatusCardFragment, unknown>;
 export const ListedStatusFragmentDoc = gql`
@@ -287,25 +355,6 @@ export const CommitNoteFragmentDoc = gql`
   replayed
 }
     ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
-export const LikeCountsFragmentDoc = gql`
-    fragment LikeCounts on LikePayload {
-  status {
-    id
-    likedBy(first: 1) {
-      totalCount
-    }
-  }
-  user {
-    id
-    likes(first: 1) {
-      totalCount
-    }
-  }
-  commit {
-    ...CommitNote
-  }
-}
-    ` as unknown as DocumentNode<LikeCountsFragment, unknown>;
 export const PersonHeadFragmentDoc = gql`
     fragment PersonHead on User {
   ...PersonLine
@@ -313,64 +362,17 @@ export const PersonHeadFragmentDoc = gql`
   createdAt
   updatedAt
   version
-  friends(first: 1) {
+  friends {
     totalCount
   }
-  statuses(first: 1) {
+  statuses {
     totalCount
   }
-  likes(first: 1) {
+  likes {
     totalCount
   }
 }
     ` as unknown as DocumentNode<PersonHeadFragment, unknown>;
-export const PersonWithFriendsFragmentDoc = gql`
-    fragment PersonWithFriends on User {
-  ...PersonLine
-  friends(first: 1) {
-    totalCount
-  }
-}
-    ` as unknown as DocumentNode<PersonWithFriendsFragment, unknown>;
-export const PersonLiveDocument = gql`
-    query PersonLive($id: ID!) @live {
-  user(id: $id) {
-    ...PersonHead
-  }
-}
-    ${PersonHeadFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonLiveQuery, PersonLiveQueryVariables>;
-export const MostConnectedLiveDocument = gql`
-    query MostConnectedLive($first: Int!) @live(throttle: 1000) {
-  mostConnected(first: $first) {
-    ...PersonWithFriends
-  }
-}
-    ${PersonWithFriendsFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<MostConnectedLiveQuery, MostConnectedLiveQueryVariables>;
-export const EdgeChangesDocument = gql`
-    subscription EdgeChanges($from: [ID!]!, $types: [String!], $fromCommit: LogIndex) {
-  associationsChanged(from: $from, types: $types, fromCommit: $fromCommit) {
-    from
-    type
-    to
-    kind
-    commit {
-      index
-    }
-  }
-}
-    ` as unknown as DocumentNode<EdgeChangesSubscription, EdgeChangesSubscriptionVariables>;
-export const StatusPostedDocument = gql`
-    subscription StatusPosted($fromCommit: LogIndex) {
-  statusPosted(fromCommit: $fromCommit) {
-    entityId
-    commit {
-      index
-    }
-  }
-}
-    ` as unknown as DocumentNode<StatusPostedSubscription, StatusPostedSubscriptionVariables>;
 export const ClusterStateDocument = gql`
     subscription ClusterState {
   cluster {
@@ -438,35 +440,26 @@ export const DeclaredDocument = gql`
   }
 }
     ` as unknown as DocumentNode<DeclaredQuery, DeclaredQueryVariables>;
-export const OwnEdgesDocument = gql`
-    query OwnEdges($me: ID!, $type: String!, $to: [ID!]!, $first: Int!) {
-  associations(from: $me, type: $type, to: $to, first: $first) {
-    edges {
-      node {
-        id
-      }
-    }
-  }
-}
-    ` as unknown as DocumentNode<OwnEdgesQuery, OwnEdgesQueryVariables>;
 export const LikeStatusDocument = gql`
     mutation LikeStatus($input: LikeInput!) {
   likeStatus(input: $input) {
-    ...LikeCounts
+    commit {
+      ...CommitNote
+    }
   }
 }
-    ${LikeCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<LikeStatusMutation, LikeStatusMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<LikeStatusMutation, LikeStatusMutationVariables>;
 export const UnlikeStatusDocument = gql`
     mutation UnlikeStatus($input: UnlikeInput!) {
   unlikeStatus(input: $input) {
-    ...LikeCounts
+    commit {
+      ...CommitNote
+    }
   }
 }
-    ${LikeCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnlikeStatusMutation, UnlikeStatusMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnlikeStatusMutation, UnlikeStatusMutationVariables>;
 export const PersonDocument = gql`
-    query Person($id: ID!) {
+    query Person($id: ID!) @live {
   user(id: $id) {
     ...PersonHead
   }
@@ -474,7 +467,7 @@ export const PersonDocument = gql`
     ${PersonHeadFragmentDoc}
 ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonQuery, PersonQueryVariables>;
 export const PersonByIdDocument = gql`
-    query PersonById($id: ID!) {
+    query PersonById($id: ID!) @live {
   user(id: $id) {
     ...PersonLine
   }
@@ -488,10 +481,10 @@ export const PersonByHandleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonByHandleQuery, PersonByHandleQueryVariables>;
 export const PersonTimelineDocument = gql`
-    query PersonTimeline($id: ID!, $first: Int!, $after: String) {
+    query PersonTimeline($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   user(id: $id) {
-    id
-    timeline(first: $first, after: $after) {
+    timeline(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
         cursor
         node {
@@ -510,12 +503,13 @@ export const PersonTimelineDocument = gql`
 }
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonTimelineQuery, PersonTimelineQueryVariables>;
 export const PersonLikesDocument = gql`
-    query PersonLikes($id: ID!, $first: Int!, $after: String) {
+    query PersonLikes($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   user(id: $id) {
-    id
-    likes(first: $first, after: $after) {
+    likes(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
         ...ListedStatus
       }
@@ -528,9 +522,10 @@ export const PersonLikesDocument = gql`
     ${ListedStatusFragmentDoc}
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonLikesQuery, PersonLikesQueryVariables>;
 export const AvoidedPeopleDocument = gql`
-    query AvoidedPeople($me: ID!, $type: String!) {
+    query AvoidedPeople($me: ID!, $type: String!) @live {
   associations(from: $me, type: $type, first: 1000) {
     edges {
       node {
@@ -543,8 +538,9 @@ export const AvoidedPeopleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<AvoidedPeopleQuery, AvoidedPeopleQueryVariables>;
 export const RecentStatusesDocument = gql`
-    query RecentStatuses($first: Int!, $after: String) {
-  statuses(first: $first, after: $after) {
+    query RecentStatuses($reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+  statuses(first: $first, after: $after, last: $last, before: $before) {
+    countBefore(cursor: $before, max: 50) @include(if: $countsNew)
     edges {
       ...ListedStatus
     }
@@ -556,12 +552,13 @@ export const RecentStatusesDocument = gql`
     ${ListedStatusFragmentDoc}
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
 export const PersonFeedDocument = gql`
-    query PersonFeed($id: ID!, $first: Int!, $after: String) {
+    query PersonFeed($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   user(id: $id) {
-    id
-    feed(first: $first, after: $after) {
+    feed(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
         ...ListedStatus
       }
@@ -574,32 +571,18 @@ export const PersonFeedDocument = gql`
     ${ListedStatusFragmentDoc}
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;
-export const FeedLiveDocument = gql`
-    query FeedLive($id: ID!) @live(throttle: 500) {
-  user(id: $id) {
-    id
-    feed(first: 10) {
-      edges {
-        node {
-          id
-          createdAt
-          updatedAt
-          version
-        }
-      }
+export const MostConnectedDocument = gql`
+    query MostConnected @live(throttle: 1000) {
+  mostConnected(first: 10) {
+    ...PersonLine
+    friends {
+      totalCount
     }
   }
 }
-    ` as unknown as DocumentNode<FeedLiveQuery, FeedLiveQueryVariables>;
-export const MostConnectedDocument = gql`
-    query MostConnected($first: Int!) {
-  mostConnected(first: $first) {
-    ...PersonWithFriends
-  }
-}
-    ${PersonWithFriendsFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<MostConnectedQuery, MostConnectedQueryVariables>;
+    ${PersonLineFragmentDoc}` as unknown as DocumentNode<MostConnectedQuery, MostConnectedQueryVariables>;
 export const SomePersonDocument = gql`
     query SomePerson {
   randomUsers(count: 1) {

@@ -23,7 +23,6 @@ import { ownRole, tokenNeed, useMay } from '../connection/token.ts';
 import { viewedPerson } from '../connection/viewed-person.ts';
 import { personPrompt } from '../social/actions/acting-person.ts';
 import { ownTask } from '../social/actions/own-tools.ts';
-import { useOwnEdgeReports } from '../social/actions/own-actions.ts';
 import { useDeclared } from '../social/use-declared.ts';
 import { ErrorBoundary, ErrorPanel } from '../parts/states.tsx';
 import { restoreFocus } from '../parts/focus.ts';
@@ -54,7 +53,6 @@ function Frame(): ReactNode {
   const isSettings = path === '/settings';
   const showsMonitor = isWide && !isClusterPage && !isPlayground && monitor === 'ring';
   useClusterFeed();
-  useOwnEdgeReports();
   useKeyboard();
   useChosenNode(via);
   useFocusOnNewPage(path);

@@ -1,6 +1,5 @@
 import { useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { stringifyDocument } from 'urql';
 import { lastAnswer, type Answered } from '../connection/answers.ts';
 import { countOf, formatCount, formatMs } from '../parts/format.ts';
 import { useObservable } from '../parts/observable.ts';
@@ -13,7 +12,7 @@ export function Cost(): ReactNode {
   if (!useSeesEngine() || answer === null) return <footer className="cost" />;
   const open = async ({ query, variables }: Answered): Promise<void> => {
     const { urlOfOperation } = await import('../playground/operation-url.ts');
-    const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };
+    const content = { query, variables: JSON.stringify(variables, null, 2) };
     await navigate({ to: '/playground', search: await urlOfOperation(content) });
   };
   const parts = [

@@ -62,7 +62,8 @@ function FoundPeople({ text }: { readonly text: string }): ReactNode {
       pick={(data) => data.searchUsers}
       render={(person) => <PersonLine person={person} />}
       empty="No matches."
-      more="Show more"
+      isSearch
+      news={['match', 'matches']}
       skeleton="line"
     />
   );
@@ -76,7 +77,8 @@ function FoundStatuses({ text }: { readonly text: string }): ReactNode {
       pick={(data) => data.searchStatuses}
       render={(status) => <StatusCard status={status} />}
       empty="No matches."
-      more="Show more"
+      isSearch
+      news={['match', 'matches']}
       skeleton="card"
     />
   );

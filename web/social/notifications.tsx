@@ -1,18 +1,18 @@
 import { Link } from '@tanstack/react-router';
 import { Bell } from 'lucide-react';
 import { useEffect, useId, useRef, useState, type ReactNode } from 'react';
-import { useClient, type AnyVariables } from 'urql';
-import { MentionsDocument, NoticesDocument, ReaderDocument } from '../generated/later/graphql.ts';
+import { useIsCutOff } from '../cluster/telemetry/cluster-feed.ts';
+import { useSteadyQuery } from '../connection/steady-query.ts';
+import { MentionsDocument, NoticesDocument } from '../generated/later/graphql.ts';
 import type { MentionsQuery, NoticeFragment } from '../generated/later/graphql.ts';
 import { beginningOf } from '../parts/format.ts';
 import { Time } from '../parts/time.tsx';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
-import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.ts';
+import { actAs, type ActingPerson } from './actions/acting-person.ts';
 import { ownFriendsOf } from './actions/own-friends.ts';
 import { Friendship } from './people/friendship.tsx';
 import { useAvoided } from './people/use-avoided.ts';
 import { Avatar } from './people/person-line.tsx';
-import { useLiveQuery, type LiveQueryOptions } from './use-changes.ts';
 import '../styles/notifications.css';
 import { browserStorage } from '../parts/stored.ts';
 
@@ -24,8 +24,12 @@ export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode 
   const menuId = useId();
   const menu = useRef<HTMLDivElement>(null);
   const handle = useReader(me)?.handle;
-  const edges = useLiveData({ query: NoticesDocument, variables: { id: me.id } })?.user?.notices?.edges;
-  const found = useLiveData({ query: MentionsDocument, variables: { text: `@${handle}` }, isPaused: !handle });
+  const edges = useSteadyQuery({ query: NoticesDocument, variables: { id: me.id } })[0].data?.user?.notices?.edges;
+  const [{ data: found }] = useSteadyQuery({
+    query: MentionsDocument,
+    variables: { text: `@${handle}` },
+    pause: !handle,
+  });
   const muted = useAvoided('mutes');
   const mentions = found?.searchStatuses?.nodes.filter((status) => !muted?.has(status?.author?.id ?? ''));
   const notices = noticesIn(edges ?? [], mentions ?? [], me.id, ownFriendsOf(me.id));
@@ -98,34 +102,15 @@ function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOp
   );
 }
 
-/** The acting person, kept up to date. So graphcache gets a new name, and a deletion is noticed. */
-function useReader(me: ActingPerson): PersonLineFragment | null {
-  const client = useClient();
-  const checkDeletion = async (): Promise<void> => {
-    // The node may not have the newest commit yet. This request asks for it.
-    const { data } = await client.query(PersonByIdDocument, { id: me.id }, { requestPolicy: 'network-only' });
-    if (data?.user === null && actingPerson.get()?.id === me.id) actAs(null);
-  };
-  const data = useLiveData({
-    query: ReaderDocument,
-    variables: { id: me.id },
-    onAnswer: ({ user }) => {
-      if (user === null) void checkDeletion();
-    },
-  });
-  return data?.user?.id === me.id ? data.user : null;
-}
-
-/** The latest answer to a live query; null until there is one for these variables. */
-function useLiveData<Data, Variables extends AnyVariables>(options: LiveQueryOptions<Data, Variables>): Data | null {
-  const of = JSON.stringify(options.variables);
-  const [latest, setLatest] = useState<{ readonly of: string; readonly data: Data } | null>(null);
-  const onAnswer = (data: Data): void => {
-    setLatest({ of, data });
-    options.onAnswer?.(data);
-  };
-  useLiveQuery({ ...options, onAnswer });
-  return latest?.of === of ? latest.data : null;
+/** The acting person. If that person is deleted, the reader no longer acts as them. */
+function useReader({ id }: ActingPerson): PersonLineFragment | null {
+  const [{ data, error, stale }] = useSteadyQuery({ query: PersonByIdDocument, variables: { id } });
+  // A node that is cut off may not know the person yet.
+  const isDeleted = !useIsCutOff() && data?.user === null && error === undefined && !stale;
+  useEffect(() => {
+    if (isDeleted) actAs(null);
+  }, [isDeleted]);
+  return data?.user ?? null;
 }
 
 /**

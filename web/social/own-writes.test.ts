@@ -1,11 +1,11 @@
 // Goal: a write stays one mutation, whatever the cluster answers before it succeeds. Method: the page's own client and actions over a
 // stubbed `fetch`; the idempotency keys that are sent are compared.
 import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { PersonByIdDocument } from '../generated/graphql.ts';
 import { toasts } from '../parts/toasts.ts';
 import type * as ActingPeople from './actions/acting-person.ts';
 import { Attempts } from './actions/attempts.ts';
-import type * as OwnActions from './actions/own-actions.ts';
+import type * as Likes from './actions/likes.ts';
+import type * as OwnEdges from './actions/own-edges.ts';
 import type * as OwnPosts from './actions/own-posts.ts';
 import type * as Friendship from './people/friendship.tsx';
 
@@ -32,9 +32,7 @@ vi.stubGlobal('fetch', (_url: string, init: { readonly body: string; readonly he
     readonly variables?: { readonly input?: { readonly idempotencyKey: string; readonly user?: string } };
   };
   const field = /\{\s*(\w+)/.exec(query)?.[1] ?? '';
-  if (field === 'user') return Promise.resolve(Response.json({ data: { user: ada } }));
-  if (variables?.input === undefined)
-    return Promise.resolve(Response.json({ data: { association: null, associations: null } }));
+  if (variables?.input === undefined) return Promise.resolve(Response.json({ data: {} }));
   sent.push({
     field,
     key: variables.input.idempotencyKey,
@@ -45,33 +43,27 @@ vi.stubGlobal('fetch', (_url: string, init: { readonly body: string; readonly he
   if (answer === 'lost') return Promise.reject(new TypeError('fetch failed'));
   if (answer === 'done') {
     const extensions = { instaface: { node: 'n1', index: commit.index } };
-    const type = /like/i.test(field) ? 'LikePayload' : /friend/.test(field) ? 'FriendshipPayload' : 'StatusPayload';
-    return Promise.resolve(Response.json({ data: { [field]: { ...made, __typename: type } }, extensions }));
+    return Promise.resolve(Response.json({ data: { [field]: { commit } }, extensions }));
   }
   const error = { message: answer, path: [field], extensions: { code: answer } };
   return Promise.resolve(Response.json({ data: { [field]: null }, errors: [error] }));
 });
 
-const ada = { __typename: 'User', id: 'u1', handle: 'ada', name: 'Ada', properties: {} };
-const commit = { __typename: 'Commit', index: '7', leader: 'n1', term: 1, replayed: false };
-const status = { __typename: 'Status', id: 's1', text: 'Hello', createdAt: '2026-11-22T09:00:00.000Z', author: null };
-const made = {
-  commit,
-  status: { ...status, likedBy: { __typename: 'UserConnection', totalCount: 0 } },
-  user: null,
-  friend: null,
-};
+const commit = { index: '7', leader: 'n1', term: 1, replayed: false };
+const [me, bob] = [{ id: 'u1' }, { id: 'u2', name: 'Bob' }];
 
 const waiting = { timeout: 60_000, interval: 5 };
 
-let actions: typeof OwnActions;
+let actions: typeof Likes;
+let foreseen: typeof OwnEdges.foreseenEdges;
 let people: typeof ActingPeople;
 let postStatus: typeof OwnPosts.postStatus;
 let setFriend: typeof Friendship.setFriend;
 
 beforeAll(async () => {
   // Imported only now, because these modules read the URL and the storage of the page when they are loaded.
-  actions = await import('./actions/own-actions.ts');
+  actions = await import('./actions/likes.ts');
+  ({ foreseenEdges: foreseen } = await import('./actions/own-edges.ts'));
   ({ postStatus } = await import('./actions/own-posts.ts'));
   ({ setFriend } = await import('./people/friendship.tsx'));
   people = await import('./actions/acting-person.ts');
@@ -79,6 +71,7 @@ beforeAll(async () => {
 beforeEach(() => {
   sent.length = 0;
   toasts.set([]);
+  foreseen.set([]);
   laterAnswer = 'done';
   people.actAs({ id: 'u1' });
 });
@@ -103,8 +96,8 @@ test('a post is sent under one key until the cluster has taken it; the next one 
 test.each([
   ['likeStatus', () => actions.setLiked('s1', true)],
   ['unlikeStatus', () => actions.setLiked('s1', false)],
-  ['befriend', () => setFriend('u2', 'Bob', true)],
-  ['unfriend', () => setFriend('u2', 'Bob', false)],
+  ['befriend', () => setFriend(bob, true, { me })],
+  ['unfriend', () => setFriend(bob, false, { me })],
 ] as const)('%s takes effect once although the leader fails, and the reader has nothing to do', async (field, act) => {
   answers = [...refusals, 'done'];
   act();
@@ -121,7 +114,7 @@ test('within a second a reader sees that a change is still being tried, and then
   actions.setLiked('s2', true);
   await vi.advanceTimersByTimeAsync(999);
   expect(toasts.get().map(({ tone }) => tone)).toContain('wait');
-  expect(actions.ownEdge('likes', 's2')).toEqual({ isPresent: true, isPending: true });
+  expect(foreseen.get()).toEqual([{ me, type: 'likes', to: 's2', isPresent: true, isPending: true }]);
   laterAnswer = 'done';
   await done();
   expect(toasts.get().map(({ tone }) => tone)).toEqual(['ok']);
@@ -135,48 +128,45 @@ test('what the cluster cannot take is taken back, and Retry repeats it under its
     actions.setLiked('s5', true);
     await vi.advanceTimersByTimeAsync(20_000);
     const retry = toasts.get().find(({ note }) => note === 'NO_LEADER')?.retry;
-    expect(actions.ownEdge('likes', 's5').isPresent).not.toBe(true);
+    expect(foreseen.get()).toEqual([]);
     people.actAs({ id: 'u2' });
     laterAnswer = 'done';
     retry?.();
-    expect(actions.ownEdge('likes', 's5')).toEqual({ isPresent: null, isPending: false });
+    expect(foreseen.get()).toMatchObject([{ me, to: 's5' }]);
     await vi.advanceTimersByTimeAsync(100);
     expect(toasts.get().some(({ tone }) => tone === 'ok')).toBe(true);
     expect(new Set(sent.map(({ key, user }) => `${key} ${user}`)).size).toBe(1);
-    expect(actions.ownEdge('likes', 's5')).toEqual({ isPresent: null, isPending: false });
+    expect(foreseen.get()).toEqual([]);
   } finally {
     vi.useRealTimers();
   }
 });
 
-test('what is refused is taken back, and what is done stays', async () => {
+test('what is refused is taken back at once, and what is done stays until the live queries show it', async () => {
+  const { graph } = await import('../connection/page-client.ts');
+  const shown = Promise.withResolvers<boolean>();
+  const untilShown = vi.spyOn(graph, 'untilShown').mockReturnValue(shown.promise);
+  onTestFinished(() => untilShown.mockRestore());
   answers = ['NOT_FOUND'];
-  setFriend('u3', 'Cem', true);
+  setFriend(bob, true, { me });
   await vi.waitUntil(() => toasts.get().some(({ tone }) => tone === 'bad'), waiting);
-  await vi.waitUntil(() => !actions.ownEdge('friend', 'u3').isPending, waiting);
-  expect(actions.ownEdge('friend', 'u3').isPresent).not.toBe(true);
-  setFriend('u3', 'Cem', true);
-  await done();
-  await vi.waitUntil(() => !actions.ownEdge('friend', 'u3').isPending, waiting);
-  expect(actions.ownEdge('friend', 'u3').isPresent).toBe(true);
-});
-
-test('a report about an earlier person says nothing about who acts now', () => {
-  const edge = { from: 'u1', type: 'likes', to: 's9', kind: 'ADDED' } as const;
-  actions.reportEdge(edge);
-  expect(actions.ownEdge('likes', 's9').isPresent).toBe(true);
-  people.actAs({ id: 'u2' });
-  actions.reportEdge(edge);
-  expect(actions.ownEdge('likes', 's9').isPresent).toBeNull();
+  await vi.waitUntil(() => foreseen.get().length === 0, waiting);
+  setFriend(bob, true, { me });
+  await vi.waitUntil(() => foreseen.get()[0]?.isPending === false, waiting);
+  expect(foreseen.get()).toMatchObject([{ to: bob.id, isPresent: true }]);
+  shown.resolve(true);
+  await vi.waitUntil(() => foreseen.get().length === 0, waiting);
 });
 
 test('an answer that comes after a change of person says whose it is', async () => {
   const { urqlClient } = await import('../connection/page-client.ts');
-  await urqlClient.query(PersonByIdDocument, { id: ada.id });
+  const kept = vi.spyOn(urqlClient, 'readQuery').mockReturnValue({ data: { user: { name: 'Ada' } } } as never);
+  onTestFinished(() => kept.mockRestore());
   answers = ['done'];
   actions.setLiked('s3', true);
   people.actAs({ id: 'u2' });
   await done();
+  expect(kept).toHaveBeenCalledWith(expect.anything(), { id: me.id });
   expect(toasts.get().map(({ text }) => text)).toEqual(['Liked as Ada']);
 });
 
@@ -188,13 +178,6 @@ test('the first like is sent once the reader has said who they are', async () =>
   people.answerWhoActs({ id: 'u2' });
   await done();
   expect(sent.map(({ field, user }) => [field, user])).toEqual([['likeStatus', 'u2']]);
-});
-
-test('nobody becomes their own friend by saying who they are', () => {
-  people.actAs(null);
-  setFriend('u2', 'Bob', true);
-  people.answerWhoActs({ id: 'u2' });
-  expect(sent).toEqual([]);
 });
 
 test('later reads include what was written', async () => {

@@ -82,14 +82,10 @@ function PathEnd({ label, id, onPick }: PathEndProps): ReactNode {
 function FoundPath(props: { readonly from: string; readonly to: string; readonly isFar: boolean }): ReactNode {
   const { from, to, isFar } = props;
   const maxLength = isFar ? LENGTH_FAR : LENGTH_NEAR;
-  const [result, readAgain] = useSteadyQuery({
-    query: FriendPathDocument,
-    variables: { from, to, maxLength },
-    requestPolicy: 'cache-and-network',
-  });
+  const [result, readAgain] = useSteadyQuery({ query: FriendPathDocument, variables: { from, to, maxLength } });
   const people = result.data?.friendPath ?? null;
-  if (people !== null) return <Chain people={people} />;
   if (result.error !== undefined) return <NotAnswered error={result.error} onRetry={readAgain} />;
+  if (people !== null) return <Chain people={people} />;
   if (result.fetching || result.stale || result.data === undefined) return <Skeleton rows={3} kind="line" />;
   return (
     <EmptyPanel>

@@ -1,14 +1,9 @@
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { isNoId } from '../connection/failure.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import {
-  PersonDocument,
-  PersonLiveDocument,
-  PersonLikesDocument,
-  PersonTimelineDocument,
-} from '../generated/graphql.ts';
+import { PersonDocument, PersonLikesDocument, PersonTimelineDocument } from '../generated/graphql.ts';
 import type { PersonHeadFragment } from '../generated/graphql.ts';
 import { countOf, formatKnown } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
@@ -30,23 +25,8 @@ import {
 import { PERSON_VIEWS, type PersonView } from '../shell/page-search.ts';
 import { actAs, useActingPerson, type ActingPerson } from './actions/acting-person.ts';
 import { writeEgoView, type EgoView } from './ego-graph/ego-view.ts';
-import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
-import { useEdgeChanges, useLiveQuery } from './use-changes.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { StatusCard } from './lists/status-card.tsx';
-
-const OWN_LISTS = ['friend', 'posted', 'likes'] as const;
-/** The association types whose changes a view counts as new, and what it calls them. */
-const NEWS: Record<
-  PersonView,
-  { readonly types: readonly string[]; readonly one: string; readonly many: string } | null
-> = {
-  timeline: { types: ['posted', 'likes'], one: 'post or like', many: 'posts and likes' },
-  graph: { types: ['friend'], one: 'friend', many: 'friends' },
-  friends: { types: ['friend'], one: 'friend', many: 'friends' },
-  likes: { types: ['likes'], one: 'like', many: 'likes' },
-  props: null,
-};
 
 interface PersonPageProps {
   readonly id: string;
@@ -59,32 +39,9 @@ interface PersonPageProps {
 
 export function PersonPage({ id, view, list: ofApp, ego }: PersonPageProps): ReactNode {
   const me = useActingPerson();
-  const list = useLiveList(view);
-  const news = NEWS[view];
-  const [result, readNow] = useSteadyQuery({
-    query: PersonDocument,
-    variables: { id },
-    requestPolicy: 'cache-and-network',
-  });
+  const [posted, setPosted] = useState(0);
+  const [result, readNow] = useSteadyQuery({ query: PersonDocument, variables: { id } });
   const person = result.data?.user ?? null;
-  useEdgeChanges({
-    from: person === null ? null : id,
-    types: OWN_LISTS,
-    after: list.readAt,
-    onChange: (change) => {
-      if (!news?.types.includes(change.type)) return;
-      list.onChange({ member: `${change.type} ${change.to}`, kind: change.kind, commitIndex: change.commit.index });
-    },
-    onLost: list.showNew,
-  });
-  useLiveQuery({
-    query: PersonLiveDocument,
-    variables: { id },
-    isPaused: person === null,
-    onAnswer: ({ user }) => {
-      if (user === null) readNow();
-    },
-  });
   useTitle(person?.name ?? null);
 
   const isOpening = person === null && result.error === undefined && (result.fetching || result.stale);
@@ -107,9 +64,8 @@ export function PersonPage({ id, view, list: ofApp, ego }: PersonPageProps): Rea
       <div className="page-columns" hidden={person === null}>
         {ofApp === undefined ? (
           <section className={`view view-${view}`} aria-label={VIEW_NAMES[view]}>
-            {view === 'timeline' && me?.id === id ? <Composer me={me} onPosted={list.showNew} /> : null}
-            {news === null ? null : <NewPill list={list} one={news.one} many={news.many} />}
-            <View id={id} person={person} view={view} ego={ego} list={list} />
+            {view === 'timeline' && me?.id === id ? <Composer me={me} onPosted={() => setPosted(posted + 1)} /> : null}
+            <View id={id} person={person} view={view} ego={ego} posted={posted} />
           </section>
         ) : (
           <PersonList id={id} list={ofApp} />
@@ -224,16 +180,15 @@ function View(props: {
   readonly person: PersonHeadFragment | null;
   readonly view: PersonView;
   readonly ego: EgoView;
-  readonly list: LiveList;
+  /** How many statuses the reader has posted here. */
+  readonly posted: number;
 }): ReactNode {
-  const { id, person, view, ego, list } = props;
+  const { id, person, view, ego, posted } = props;
   const name = person?.name ?? '';
-  // The keys start each list with its first page.
   switch (view) {
     case 'timeline':
       return (
         <PagedList
-          key={view}
           document={PersonTimelineDocument}
           variables={{ id }}
           pick={(data) => data.user?.timeline}
@@ -244,26 +199,26 @@ function View(props: {
           }
           empty="No activity to show."
           skeleton="card"
-          list={list}
+          news={['post or like', 'posts and likes']}
+          ownAdditions={posted}
         />
       );
     case 'friends':
-      return <Friends id={id} list={list} />;
+      return <Friends id={id} />;
     case 'likes':
       return (
         <PagedList
-          key={view}
           document={PersonLikesDocument}
           variables={{ id }}
           pick={(data) => data.user?.likes}
           render={(status, time) => <StatusCard status={status} liked={{ name, time }} />}
           empty="No likes to show."
           skeleton="card"
-          list={list}
+          news={['like', 'likes']}
         />
       );
     case 'graph':
-      return <EgoGraph id={id} view={ego} list={list} />;
+      return <EgoGraph id={id} view={ego} />;
     case 'props':
       return person === null ? null : <PersonProperties person={person} />;
   }

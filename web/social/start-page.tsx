@@ -8,10 +8,8 @@ import { useHasAccounts } from '../connection/session.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import {
   MostConnectedDocument,
-  MostConnectedLiveDocument,
   RecentStatusesDocument,
   SomePersonDocument,
-  FeedLiveDocument,
   PersonFeedDocument,
   type StatusCardFragment,
 } from '../generated/graphql.ts';
@@ -20,12 +18,10 @@ import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { showFailure } from '../parts/toasts.ts';
 import { Composer, EgoPreview } from '../chunks.tsx';
 import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
-import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
 import { PagedList } from './lists/paged-list.tsx';
 import { PersonLine } from './people/person-line.tsx';
 import { usePerson } from './people/use-person.ts';
 import { StatusCard } from './lists/status-card.tsx';
-import { useStatusesPosted, useLiveQuery } from './use-changes.ts';
 import { useHasOwnTypes } from './use-declared.ts';
 import { useAvoided } from './people/use-avoided.ts';
 
@@ -33,8 +29,7 @@ import { useAvoided } from './people/use-avoided.ts';
 export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): ReactNode {
   const me = useActingPerson();
   const name = usePerson(me)?.name ?? '';
-  const reader = isOfFriends ? me : null;
-  const list = useLiveList(reader?.id ?? '');
+  const [posted, setPosted] = useState(0);
   return (
     <div className="page">
       {me === null ? <Welcome /> : null}
@@ -46,12 +41,11 @@ export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): R
         <section aria-label="Recent statuses">
           {me === null ? null : (
             <>
-              <Composer me={me} onPosted={list.showNew} />
+              <Composer me={me} onPosted={() => setPosted(posted + 1)} />
               <FeedChoice />
             </>
           )}
-          <NewPill list={list} one="status" many="statuses" />
-          {reader === null ? <RecentStatuses list={list} /> : <Feed id={reader.id} list={list} />}
+          <Statuses friendsOf={isOfFriends ? me?.id : undefined} posted={posted} />
         </section>
         <aside className="page-aside" aria-labelledby="most-connected">
           {me === null ? null : <EgoPreview id={me.id} name={name} />}
@@ -66,7 +60,7 @@ export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): R
 /** For readers who have not chosen a profile: what this is, as a picture of the graph and of the machines that serve it. */
 function Welcome(): ReactNode {
   const isOfAccounts = useHasAccounts();
-  const { data } = useMostConnected()[0];
+  const { data } = useSteadyQuery({ query: MostConnectedDocument })[0];
   const hub = data?.mostConnected[0];
   const { cluster } = useTelemetry();
   return (
@@ -107,46 +101,40 @@ function FeedChoice(): ReactNode {
   );
 }
 
-/** The statuses of everyone. New ones are counted until the reader asks for them. */
-function RecentStatuses({ list }: { readonly list: LiveList }): ReactNode {
-  const unlessMuted = useUnlessMuted();
-  useStatusesPosted({
-    after: list.readAt,
-    onChange: ({ entityId, commitIndex }) => list.onChange({ member: entityId, kind: 'ADDED', commitIndex }),
-    onLost: list.showNew,
-  });
-  return (
+/** The statuses of everyone, or those of a person's friends. `posted`: how many the reader has posted here. */
+function Statuses({
+  friendsOf,
+  posted,
+}: {
+  readonly friendsOf: string | undefined;
+  readonly posted: number;
+}): ReactNode {
+  // The cluster leaves muted people in these lists: others can read them too, and would see who is missing.
+  const muted = useAvoided('mutes');
+  const render = (status: StatusCardFragment): ReactNode =>
+    muted?.has(status.author?.id ?? '') ? null : <StatusCard status={status} />;
+  const common = { render, skeleton: 'card', news: ['status', 'statuses'], ownAdditions: posted } as const;
+  return friendsOf === undefined ? (
     <PagedList
+      {...common}
       document={RecentStatusesDocument}
       variables={{}}
       pick={(data) => data.statuses}
-      render={unlessMuted}
       empty="Nobody has posted yet."
-      skeleton="card"
-      list={list}
+    />
+  ) : (
+    <PagedList
+      {...common}
+      document={PersonFeedDocument}
+      variables={{ id: friendsOf }}
+      pick={(data) => data.user?.feed}
+      empty="Your friends have not posted yet. Add friends to see more here."
     />
   );
 }
 
-/** The cluster leaves muted people in these lists: others can read them too, and would see who is missing. */
-function useUnlessMuted(): (status: StatusCardFragment) => ReactNode {
-  const muted = useAvoided('mutes');
-  return (status) => (muted?.has(status.author?.id ?? '') ? null : <StatusCard status={status} />);
-}
-
-const MOST_CONNECTED = { first: 10 };
-
-function useMostConnected() {
-  return useSteadyQuery({
-    query: MostConnectedDocument,
-    variables: MOST_CONNECTED,
-    requestPolicy: 'cache-and-network',
-  });
-}
-
 function MostConnected(): ReactNode {
-  const [result, readAgain] = useMostConnected();
-  useLiveQuery({ query: MostConnectedLiveDocument, variables: MOST_CONNECTED });
+  const [result, readAgain] = useSteadyQuery({ query: MostConnectedDocument });
   if (result.data === undefined) {
     if (result.error === undefined) return <Skeleton rows={10} kind="line" />;
     return <ErrorPanel error={result.error} onRetry={readAgain} />;
@@ -189,33 +177,5 @@ function SurpriseButton(): ReactNode {
       <Shuffle size={15} aria-hidden />
       Surprise me
     </button>
-  );
-}
-
-/** The statuses that a person's friends posted. New ones are counted until the reader asks for them. */
-function Feed({ id, list }: { readonly id: string; readonly list: LiveList }): ReactNode {
-  const unlessMuted = useUnlessMuted();
-  useLiveQuery({
-    query: FeedLiveDocument,
-    variables: { id },
-    isPaused: list.readAt === null,
-    onAnswer: ({ user }) => {
-      for (const { node } of user?.feed?.edges ?? []) {
-        // A change of an old status gives it a new version, too.
-        if (node !== null && node.createdAt === node.updatedAt)
-          list.onChange({ member: node.id, kind: 'ADDED', commitIndex: node.version });
-      }
-    },
-  });
-  return (
-    <PagedList
-      document={PersonFeedDocument}
-      variables={{ id }}
-      pick={(data) => data.user?.feed}
-      render={unlessMuted}
-      empty="Your friends have not posted yet. Add friends to see more here."
-      skeleton="card"
-      list={list}
-    />
   );
 }

@@ -2,13 +2,8 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { CombinedError } from 'urql';
 import { isNoId } from '../connection/failure.ts';
-import { useSteadyQuery } from '../connection/steady-query.ts';
-import {
-  StatusDocument,
-  StatusLikersDocument,
-  StatusLiveDocument,
-  type StatusQuery,
-} from '../generated/later/graphql.ts';
+import { useLast, useSteadyQuery } from '../connection/steady-query.ts';
+import { StatusDocument, StatusLikersDocument, type StatusQuery } from '../generated/later/graphql.ts';
 import { ErrorBoundary, EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { beginningOf, countOf } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
@@ -16,16 +11,14 @@ import { useTitle } from '../parts/window.ts';
 import { Time } from '../parts/time.tsx';
 import { OwnProperties, Properties, StatusPictures } from '../chunks.tsx';
 import { useActingPerson } from './actions/acting-person.ts';
-import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
 import { updateStatus } from './actions/own-updates.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { Avatar, personSince } from './people/person-line.tsx';
-import { Author, Edited, StatusActs } from './lists/status-card.tsx';
-import { RepliedTo, Replies } from './replies.tsx';
-import { useEdgeChanges, useLiveQuery } from './use-changes.ts';
+import { Author, Edited, RepliedTo, StatusActs } from './lists/status-card.tsx';
+import { useWithCards } from './lists/use-with-cards.ts';
+import { Replies } from './replies.tsx';
 import { useSeesEngine } from '../parts/use-sees-engine.ts';
 
-const OWN_LISTS = ['likedby'] as const;
 /** The text of a status is required and cannot be removed. */
 const TEXTS: ReadonlySet<string> = new Set(['text']);
 
@@ -33,28 +26,9 @@ type ShownStatus = NonNullable<StatusQuery['status']>;
 
 export function StatusPage(props: { readonly id: string }): ReactNode {
   const { id } = props;
-  const list = useLiveList('');
-  const [result, readNow] = useSteadyQuery({
-    query: StatusDocument,
-    variables: { id },
-    requestPolicy: 'cache-and-network',
-  });
-  const status = result.data?.status ?? null;
-  useEdgeChanges({
-    from: status === null ? null : id,
-    types: OWN_LISTS,
-    after: list.readAt,
-    onChange: (change) => list.onChange({ member: change.to, kind: change.kind, commitIndex: change.commit.index }),
-    onLost: list.showNew,
-  });
-  useLiveQuery({
-    query: StatusLiveDocument,
-    variables: { id },
-    isPaused: status === null,
-    onAnswer: (answer) => {
-      if (answer.status === null) readNow();
-    },
-  });
+  const [result, readNow] = useSteadyQuery(useWithCards(StatusDocument, { id }));
+  // The status stays while it is read for another person.
+  const status = useLast(result.data)?.status ?? null;
   useTitle(status === null ? null : beginningOf(status.text, 60));
 
   if (status === null) {
@@ -66,7 +40,7 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
   }
   return (
     <div className="page">
-      <RepliedTo status={id} />
+      <RepliedTo status={status} />
       <StatusHead status={status} />
       <div className="page-columns">
         <ErrorBoundary name="The replies">
@@ -74,8 +48,16 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
         </ErrorBoundary>
         <aside className="page-aside">
           <h2>Liked by {countOf(status.likedBy?.totalCount, 'person', 'people')}</h2>
-          <NewPill list={list} one="like" many="likes" />
-          <Likers id={id} list={list} />
+          <PagedList
+            document={StatusLikersDocument}
+            variables={{ id }}
+            pick={(data) => data.status?.likedBy}
+            render={personSince}
+            empty="Nobody likes this yet."
+            skeleton="line"
+            news={['like', 'likes']}
+            ownAdditions={status.ownLike?.totalCount}
+          />
           <Details status={status} />
         </aside>
       </div>
@@ -120,20 +102,6 @@ function Details({ status }: { readonly status: ShownStatus }): ReactNode {
         <Properties entity={status} />
       )}
     </>
-  );
-}
-
-function Likers(props: { readonly id: string; readonly list: LiveList }): ReactNode {
-  return (
-    <PagedList
-      document={StatusLikersDocument}
-      variables={{ id: props.id }}
-      pick={(data) => data.status?.likedBy}
-      render={personSince}
-      empty="Nobody likes this yet."
-      skeleton="line"
-      list={props.list}
-    />
   );
 }
 

@@ -1,4 +1,3 @@
-import { useQuery } from 'urql';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { DeclaredDocument } from '../generated/graphql.ts';
 
@@ -28,20 +27,16 @@ export function useBeginsWithData(): boolean {
 
 /** Whether friendships are asked for and accepted, as in clusters with accounts. Null until a node has answered. */
 export function useAsksForFriends(): boolean | null {
-  return useHaveUsersList('asks');
-}
-
-export function useHaveUsersList(associationType: string): boolean | null {
-  const [{ data }] = useQuery({ query: DeclaredDocument });
-  if (data === undefined) return null;
-  const user = data.declared.entityTypes.find(({ type }) => type === 'User');
-  return user?.associations.some(({ type }) => type === associationType) ?? false;
+  return useHasList('User', 'asks');
 }
 
 /** Whether statuses have replies; null until a node has answered. They have none if an app has declared something else under their names. */
 export function useHaveReplies(): boolean | null {
-  const [{ data, error }] = useQuery({ query: DeclaredDocument });
-  if (data === undefined && error === undefined) return null;
-  const status = data?.declared.entityTypes.find(({ type }) => type === 'Status');
-  return status?.associations.some(({ type }) => type === 'repliedby') ?? false;
+  return useHasList('Status', 'repliedby');
+}
+
+export function useHasList(entityType: 'User' | 'Status', associationType: string): boolean | null {
+  const types = useDeclared()[0].data?.declared.entityTypes;
+  const associations = types?.find(({ type }) => type === entityType)?.associations ?? [];
+  return types === undefined ? null : associations.some(({ type }) => type === associationType);
 }

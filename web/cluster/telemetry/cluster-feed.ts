@@ -29,7 +29,7 @@ export function useClusterFeed(): void {
             const { nodeId } = connection.state.endpoint;
             const mayBeOld = isCutOff(cluster, nodeId);
             if (!mayBeOld) lastWell.id = nodeId;
-            allowStale(mayBeOld);
+            allowStale(mayBeOld, Number(cluster.nodes.find(({ id }) => id === nodeId)?.appliedIndex));
             telemetry.receive(cluster);
           },
           error: () => undefined,

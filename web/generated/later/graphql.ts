@@ -181,6 +181,22 @@ export type CreateUserInput = {
   statuses?: Array<string> | null | undefined;
 };
 
+/** Conditions on a time. All of them must hold. */
+export type DateTimeFilter = {
+  /** It is this time. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It is later. */
+  gt?: string | null | undefined;
+  /** It is not earlier. */
+  gte?: string | null | undefined;
+  /** It is one of these times, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** It is earlier. */
+  lt?: string | null | undefined;
+  /** It is not later. */
+  lte?: string | null | undefined;
+};
+
 /** The entity to delete. */
 export type DeleteInput = {
   /** The entity. */
@@ -211,6 +227,16 @@ export type FriendshipInput = {
   properties?: Record<string, unknown> | null | undefined;
   /** One user. */
   user: string;
+};
+
+/** Conditions on an id. */
+export type IdFilter = {
+  /** It is this id. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It is one of these ids, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** Whether it is the id of the entity that the client acts as. For a client without one, no id is. */
+  isMe?: boolean | null | undefined;
 };
 
 /** A new status. */
@@ -264,6 +290,40 @@ export type SetBotInput = {
   rate?: number | null | undefined;
   /** From 0 to 2147483647. Restarts the random numbers. */
   seed?: number | null | undefined;
+};
+
+/** Conditions on entities of the type Status. All of them must hold. */
+export type StatusFilter = {
+  /** All of these hold. */
+  and?: Array<StatusFilter> | null | undefined;
+  /** The user who posted it. Null if that user was deleted. */
+  author?: UserFilter | null | undefined;
+  /** When the entity was created. */
+  createdAt?: DateTimeFilter | null | undefined;
+  /** The id. */
+  id?: IdFilter | null | undefined;
+  /** The status to which this one replies. Null if it is no reply, or if that status was deleted. */
+  inReplyTo?: StatusFilter | null | undefined;
+  /** The users who like it, the latest like first. */
+  likedBy?: UserListFilter | null | undefined;
+  /** This does not hold. */
+  not?: StatusFilter | null | undefined;
+  /** At least one of these holds. */
+  or?: Array<StatusFilter> | null | undefined;
+  /** The statuses that reply to this one, the latest first. */
+  replies?: StatusListFilter | null | undefined;
+  /** When the entity was last changed. */
+  updatedAt?: DateTimeFilter | null | undefined;
+};
+
+/** Conditions on a list of Status. All of them must hold. */
+export type StatusListFilter = {
+  /** All entities of the list meet these conditions. This holds for an empty list, too. */
+  every?: StatusFilter | null | undefined;
+  /** No entity of the list meets all of these conditions. */
+  none?: StatusFilter | null | undefined;
+  /** At least one entity of the list meets these conditions. */
+  some?: StatusFilter | null | undefined;
 };
 
 /** A friendship to end. */
@@ -342,13 +402,47 @@ export type UpdateUserInput = {
   statuses?: AssociationListChanges | null | undefined;
 };
 
+/** Conditions on entities of the type User. All of them must hold. */
+export type UserFilter = {
+  /** All of these hold. */
+  and?: Array<UserFilter> | null | undefined;
+  /** When the entity was created. */
+  createdAt?: DateTimeFilter | null | undefined;
+  /** The friends of this user, the latest friendship first. Friendships are symmetric. */
+  friends?: UserListFilter | null | undefined;
+  /** The id. */
+  id?: IdFilter | null | undefined;
+  /** The statuses that this user likes, the latest like first. */
+  likes?: StatusListFilter | null | undefined;
+  /** This does not hold. */
+  not?: UserFilter | null | undefined;
+  /** At least one of these holds. */
+  or?: Array<UserFilter> | null | undefined;
+  /** The statuses of this user, newest first. */
+  statuses?: StatusListFilter | null | undefined;
+  /** When the entity was last changed. */
+  updatedAt?: DateTimeFilter | null | undefined;
+};
+
+/** Conditions on a list of User. All of them must hold. */
+export type UserListFilter = {
+  /** All entities of the list meet these conditions. This holds for an empty list, too. */
+  every?: UserFilter | null | undefined;
+  /** No entity of the list meets all of these conditions. */
+  none?: UserFilter | null | undefined;
+  /** At least one entity of the list meets these conditions. */
+  some?: UserFilter | null | undefined;
+};
+
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -507,21 +601,25 @@ export type FoundFriendsQuery = { searchUsers: { edges: Array<{ cursor: string, 
 
 export type FoundStatusesQueryVariables = Exact<{
   text: string;
+  reader: UserFilter;
   first: number;
   after?: string | null | undefined;
 }>;
 
 
-export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFriendsQueryVariables = Exact<{
   id: string;
-  first: number;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type PersonFriendsQuery = { user: { id: string, friends: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFriendsQuery = { user: { friends: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type MutualFriendsQueryVariables = Exact<{
   id: string;
@@ -539,27 +637,26 @@ export type SuggestedPeopleQuery = { mostConnected: Array<{ id: string, handle: 
 
 export type FriendshipQueryVariables = Exact<{
   me: string;
-  friend: string;
+  other: string;
+  hasRequests: boolean;
 }>;
 
 
-export type FriendshipQuery = { association: { properties: Record<string, unknown> } | null };
-
-export type FriendCountsFragment = { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
+export type FriendshipQuery = { friend: { properties: Record<string, unknown> } | null, asks?: { time: string } | null, askedby?: { time: string } | null, blocks?: { time: string } | null };
 
 export type BefriendMutationVariables = Exact<{
   input: FriendshipInput;
 }>;
 
 
-export type BefriendMutation = { befriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type BefriendMutation = { befriend: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type UnfriendMutationVariables = Exact<{
   input: UnfriendInput;
 }>;
 
 
-export type UnfriendMutation = { unfriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type UnfriendMutation = { unfriend: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type EgoMapQueryVariables = Exact<{
   id: string;
@@ -569,13 +666,6 @@ export type EgoMapQueryVariables = Exact<{
 
 
 export type EgoMapQuery = { user: { id: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null, edges: Array<{ node: { id: string, name: string, properties: Record<string, unknown>, friends: { edges: Array<{ node: { id: string, name: string } | null }> } | null } | null }> } | null } | null };
-
-export type ReaderQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type ReaderQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
 export type NoticedStatusFragment = { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
@@ -636,7 +726,7 @@ export type PostStatusMutationVariables = Exact<{
 }>;
 
 
-export type PostStatusMutation = { postStatus: { status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type PostStatusMutation = { postStatus: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type CreatePersonMutationVariables = Exact<{
   input: CreateUserInput;
@@ -671,60 +761,54 @@ export type UpdatePersonMutationVariables = Exact<{
 }>;
 
 
-export type UpdatePersonMutation = { updateUser: { user: { bio: string | null, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown> } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type UpdatePersonMutation = { updateUser: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type UpdateStatusMutationVariables = Exact<{
   input: UpdateStatusInput;
 }>;
 
 
-export type UpdateStatusMutation = { updateStatus: { status: { id: string, text: string, properties: Record<string, unknown>, updatedAt: string, version: string } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
-export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null };
-
-export type ConversationsQueryVariables = Exact<{
-  ids: Array<string> | string;
-}>;
-
-
-export type ConversationsQuery = { nodes: Array<
-    | { id: string, inReplyTo: { id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null }
-    | Record<PropertyKey, never>
-   | null> };
-
-export type RepliesQueryVariables = Exact<{
-  id: string;
-  first: number;
-  after?: string | null | undefined;
-}>;
-
-
-export type RepliesQuery = { status: { id: string, replies: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
-
-export type StatusHeadFragment = { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type UpdateStatusMutation = { updateStatus: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type StatusQueryVariables = Exact<{
   id: string;
+  reader: UserFilter;
 }>;
 
 
-export type StatusQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type StatusQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+
+export type StatusTextQueryVariables = Exact<{
+  id: string;
+}>;
+
+
+export type StatusTextQuery = { status: { id: string, text: string, version: string } | null };
 
 export type StatusLikersQueryVariables = Exact<{
   id: string;
-  first: number;
+  first?: number | null | undefined;
   after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type StatusLikersQuery = { status: { id: string, likedBy: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type StatusLikersQuery = { status: { likedBy: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
-export type StatusLiveQueryVariables = Exact<{
+export type RepliesQueryVariables = Exact<{
   id: string;
+  reader: UserFilter;
+  first?: number | null | undefined;
+  after?: string | null | undefined;
+  last?: number | null | undefined;
+  before?: string | null | undefined;
+  countsNew?: boolean;
 }>;
 
 
-export type StatusLiveQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type RepliesQuery = { status: { replies: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
@@ -764,6 +848,22 @@ export const ListedPersonFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<ListedPersonFragment, unknown>;
+export const ConversationFragmentDoc = gql`
+    fragment Conversation on Status {
+  id
+  inReplyTo {
+    id
+    text
+    author {
+      id
+      name
+    }
+  }
+  replies {
+    totalCount
+  }
+}
+    ` as unknown as DocumentNode<ConversationFragment, unknown>;
 export const StatusCardFragmentDoc = gql`
     fragment StatusCard on Status {
   id
@@ -774,9 +874,13 @@ export const StatusCardFragmentDoc = gql`
   author {
     ...PersonLine
   }
-  likedBy(first: 1) {
+  likedBy {
     totalCount
   }
+  ownLike: likedBy(where: $reader) {
+    totalCount
+  }
+  ...Conversation
 }
     ` as unknown as DocumentNode<StatusCardFragment, unknown>;
 export const ListedStatusFragmentDoc = gql`
@@ -794,6 +898,14 @@ export const NextPageFragmentDoc = gql`
   endCursor
 }
     ` as unknown as DocumentNode<NextPageFragment, unknown>;
+export const CommitNoteFragmentDoc = gql`
+    fragment CommitNote on Commit {
+  index
+  term
+  leader
+  replayed
+}
+    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
 export const VerdictFragmentDoc = gql`
     fragment Verdict on ExplainedRight {
   isAllowed
@@ -818,33 +930,6 @@ export const BotConductFragmentDoc = gql`
   version
 }
     ` as unknown as DocumentNode<BotConductFragment, unknown>;
-export const CommitNoteFragmentDoc = gql`
-    fragment CommitNote on Commit {
-  index
-  term
-  leader
-  replayed
-}
-    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
-export const FriendCountsFragmentDoc = gql`
-    fragment FriendCounts on FriendshipPayload {
-  user {
-    id
-    friends(first: 1) {
-      totalCount
-    }
-  }
-  friend {
-    id
-    friends(first: 1) {
-      totalCount
-    }
-  }
-  commit {
-    ...CommitNote
-  }
-}
-    ` as unknown as DocumentNode<FriendCountsFragment, unknown>;
 export const NoticedStatusFragmentDoc = gql`
     fragment NoticedStatus on Status {
   __typename
@@ -886,28 +971,6 @@ export const FieldTypesFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<FieldTypesFragment, unknown>;
-export const ConversationFragmentDoc = gql`
-    fragment Conversation on Status {
-  id
-  inReplyTo {
-    id
-    text
-    createdAt
-    author {
-      ...PersonLine
-    }
-  }
-  replies(first: 1) {
-    totalCount
-  }
-}
-    ` as unknown as DocumentNode<ConversationFragment, unknown>;
-export const StatusHeadFragmentDoc = gql`
-    fragment StatusHead on Status {
-  ...StatusCard
-  version
-}
-    ` as unknown as DocumentNode<StatusHeadFragment, unknown>;
 export const PropertyOfTypeFragmentDoc = gql`
     fragment PropertyOfType on DeclaredProperty {
   name
@@ -1199,7 +1262,7 @@ export const ClusterDetailsDocument = gql`
 }
     ` as unknown as DocumentNode<ClusterDetailsSubscription, ClusterDetailsSubscriptionVariables>;
 export const FoundPeopleDocument = gql`
-    query FoundPeople($text: String!, $first: Int!, $after: String) {
+    query FoundPeople($text: String!, $first: Int!, $after: String) @live(throttle: 1000) {
   searchUsers(text: $text, first: $first, after: $after) {
     edges {
       cursor
@@ -1215,7 +1278,7 @@ export const FoundPeopleDocument = gql`
     ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundPeopleQuery, FoundPeopleQueryVariables>;
 export const FoundFriendsDocument = gql`
-    query FoundFriends($text: String!, $id: ID!, $first: Int!, $after: String) {
+    query FoundFriends($text: String!, $id: ID!, $first: Int!, $after: String) @live(throttle: 1000) {
   searchUsers(
     text: $text
     where: { friends: { some: { id: { eq: $id } } } }
@@ -1236,7 +1299,7 @@ export const FoundFriendsDocument = gql`
     ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundFriendsQuery, FoundFriendsQueryVariables>;
 export const FoundStatusesDocument = gql`
-    query FoundStatuses($text: String!, $first: Int!, $after: String) {
+    query FoundStatuses($text: String!, $reader: UserFilter!, $first: Int!, $after: String) @live(throttle: 1000) {
   searchStatuses(text: $text, first: $first, after: $after) {
     edges {
       cursor
@@ -1251,12 +1314,13 @@ export const FoundStatusesDocument = gql`
 }
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
 export const PersonFriendsDocument = gql`
-    query PersonFriends($id: ID!, $first: Int!, $after: String) {
+    query PersonFriends($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   user(id: $id) {
-    id
-    friends(first: $first, after: $after) {
+    friends(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
         ...ListedPerson
       }
@@ -1270,7 +1334,7 @@ export const PersonFriendsDocument = gql`
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFriendsQuery, PersonFriendsQueryVariables>;
 export const MutualFriendsDocument = gql`
-    query MutualFriends($id: ID!, $with: ID!, $first: Int!) {
+    query MutualFriends($id: ID!, $with: ID!, $first: Int!) @live(throttle: 500) {
   user(id: $id) {
     id
     mutualFriends(with: $with, first: $first) {
@@ -1287,7 +1351,7 @@ export const MutualFriendsDocument = gql`
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
 export const SuggestedPeopleDocument = gql`
-    query SuggestedPeople {
+    query SuggestedPeople @live(throttle: 1000) {
   mostConnected(first: 3) {
     ...PersonLine
   }
@@ -1299,30 +1363,41 @@ export const SuggestedPeopleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<SuggestedPeopleQuery, SuggestedPeopleQueryVariables>;
 export const FriendshipDocument = gql`
-    query Friendship($me: ID!, $friend: ID!) {
-  association(from: $me, type: "friend", to: $friend) {
+    query Friendship($me: ID!, $other: ID!, $hasRequests: Boolean!) @live {
+  friend: association(from: $me, type: "friend", to: $other) {
     properties
+  }
+  asks: association(from: $me, type: "asks", to: $other) @include(if: $hasRequests) {
+    time
+  }
+  askedby: association(from: $me, type: "askedby", to: $other) @include(if: $hasRequests) {
+    time
+  }
+  blocks: association(from: $me, type: "blocks", to: $other) @include(if: $hasRequests) {
+    time
   }
 }
     ` as unknown as DocumentNode<FriendshipQuery, FriendshipQueryVariables>;
 export const BefriendDocument = gql`
     mutation Befriend($input: FriendshipInput!) {
   befriend(input: $input) {
-    ...FriendCounts
+    commit {
+      ...CommitNote
+    }
   }
 }
-    ${FriendCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
 export const UnfriendDocument = gql`
     mutation Unfriend($input: UnfriendInput!) {
   unfriend(input: $input) {
-    ...FriendCounts
+    commit {
+      ...CommitNote
+    }
   }
 }
-    ${FriendCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
 export const EgoMapDocument = gql`
-    query EgoMap($id: ID!, $first: Int!, $reach: Int!) {
+    query EgoMap($id: ID!, $first: Int!, $reach: Int!) @live(throttle: 2000) {
   user(id: $id) {
     id
     name
@@ -1348,13 +1423,6 @@ export const EgoMapDocument = gql`
   }
 }
     ` as unknown as DocumentNode<EgoMapQuery, EgoMapQueryVariables>;
-export const ReaderDocument = gql`
-    query Reader($id: ID!) @live(throttle: 1000) {
-  user(id: $id) {
-    ...PersonLine
-  }
-}
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<ReaderQuery, ReaderQueryVariables>;
 export const NoticesDocument = gql`
     query Notices($id: ID!) @live(throttle: 1000) {
   user(id: $id) {
@@ -1394,7 +1462,7 @@ export const OwnStatusesDocument = gql`
 }
     ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnStatusesQuery, OwnStatusesQueryVariables>;
 export const FriendPathDocument = gql`
-    query FriendPath($from: ID!, $to: ID!, $maxLength: Int!) {
+    query FriendPath($from: ID!, $to: ID!, $maxLength: Int!) @live(throttle: 1000) {
   friendPath(from: $from, to: $to, maxLength: $maxLength) {
     ...PersonLine
   }
@@ -1413,17 +1481,12 @@ export const PictureFieldsDocument = gql`
 export const PostStatusDocument = gql`
     mutation PostStatus($input: PostStatusInput!) {
   postStatus(input: $input) {
-    status {
-      ...StatusCard
-    }
     commit {
       ...CommitNote
     }
   }
 }
-    ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<PostStatusMutation, PostStatusMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<PostStatusMutation, PostStatusMutationVariables>;
 export const CreatePersonDocument = gql`
     mutation CreatePerson($input: CreateUserInput!) {
   createUser(input: $input) {
@@ -1467,75 +1530,45 @@ export const SomePeopleDocument = gql`
 export const UpdatePersonDocument = gql`
     mutation UpdatePerson($input: UpdateUserInput!) {
   updateUser(input: $input) {
-    user {
-      ...PersonLine
-      bio
-      updatedAt
-      version
-    }
     commit {
       ...CommitNote
     }
   }
 }
-    ${PersonLineFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdatePersonMutation, UpdatePersonMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdatePersonMutation, UpdatePersonMutationVariables>;
 export const UpdateStatusDocument = gql`
     mutation UpdateStatus($input: UpdateStatusInput!) {
   updateStatus(input: $input) {
-    status {
-      id
-      text
-      properties
-      updatedAt
-      version
-    }
     commit {
       ...CommitNote
     }
   }
 }
     ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdateStatusMutation, UpdateStatusMutationVariables>;
-export const ConversationsDocument = gql`
-    query Conversations($ids: [ID!]!) {
-  nodes(ids: $ids) {
-    ...Conversation
-  }
-}
-    ${ConversationFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<ConversationsQuery, ConversationsQueryVariables>;
-export const RepliesDocument = gql`
-    query Replies($id: ID!, $first: Int!, $after: String) {
-  status(id: $id) {
-    id
-    replies(first: $first, after: $after) {
-      edges {
-        ...ListedStatus
-      }
-      pageInfo {
-        ...NextPage
-      }
-    }
-  }
-}
-    ${ListedStatusFragmentDoc}
-${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}
-${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
 export const StatusDocument = gql`
-    query Status($id: ID!) {
+    query Status($id: ID!, $reader: UserFilter!) @live {
   status(id: $id) {
-    ...StatusHead
+    ...StatusCard
+    version
   }
 }
-    ${StatusHeadFragmentDoc}
-${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
-export const StatusLikersDocument = gql`
-    query StatusLikers($id: ID!, $first: Int!, $after: String) {
+    ${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}
+${ConversationFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
+export const StatusTextDocument = gql`
+    query StatusText($id: ID!) @live {
   status(id: $id) {
     id
-    likedBy(first: $first, after: $after) {
+    text
+    version
+  }
+}
+    ` as unknown as DocumentNode<StatusTextQuery, StatusTextQueryVariables>;
+export const StatusLikersDocument = gql`
+    query StatusLikers($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+  status(id: $id) {
+    likedBy(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
         ...ListedPerson
       }
@@ -1548,15 +1581,25 @@ export const StatusLikersDocument = gql`
     ${ListedPersonFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;
-export const StatusLiveDocument = gql`
-    query StatusLive($id: ID!) @live {
+export const RepliesDocument = gql`
+    query Replies($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   status(id: $id) {
-    ...StatusHead
+    replies(first: $first, after: $after, last: $last, before: $before) {
+      countBefore(cursor: $before, max: 50) @include(if: $countsNew)
+      edges {
+        ...ListedStatus
+      }
+      pageInfo {
+        ...NextPage
+      }
+    }
   }
 }
-    ${StatusHeadFragmentDoc}
+    ${ListedStatusFragmentDoc}
 ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusLiveQuery, StatusLiveQueryVariables>;
+${PersonLineFragmentDoc}
+${ConversationFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
 export const EntityTypesDocument = gql`
     query EntityTypes {
   declared {

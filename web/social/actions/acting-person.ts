@@ -2,7 +2,7 @@ import { Observable, useObservable } from '../../parts/observable.ts';
 import { browserStorage, store, stored, tabStorage } from '../../parts/stored.ts';
 import { useMay } from '../../connection/token.ts';
 
-/** The person as whom the reader acts. Graphcache has the name, the handle and the picture (`usePerson`). */
+/** The person as whom the reader acts. `usePerson` has the name, the handle and the picture. */
 export interface ActingPerson {
   readonly id: string;
 }

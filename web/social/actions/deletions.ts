@@ -2,7 +2,7 @@ import type { PersonLineFragment } from '../../generated/graphql.ts';
 import { UnfriendDocument, DeletePersonDocument, DeleteStatusDocument } from '../../generated/later/graphql.ts';
 import { dismissToast, showToast, UNDO_MS } from '../../parts/toasts.ts';
 import { actAs, actingPerson, type ActingPerson } from './acting-person.ts';
-import { settle } from './own-actions.ts';
+import { foresee } from './own-edges.ts';
 import { deleting } from './own-tools.ts';
 import { perform, type Outcome } from './perform.ts';
 
@@ -41,7 +41,7 @@ export function unfriendLater(me: ActingPerson, { id, name }: Pick<PersonLineFra
         done: `No longer friends with ${name}`,
         refused: `Could not unfriend ${name}`,
       });
-      settle(sent, { me, type: 'friend', to: id, isPresent: false });
+      void foresee(sent, { me, type: 'friend', to: id, isPresent: false });
       // It may begin again.
       show(friendshipWith(id));
       return sent;

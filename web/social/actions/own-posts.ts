@@ -4,7 +4,8 @@ import { perform, type Outcome } from './perform.ts';
 import { Posts, type Post } from './posts.ts';
 import { tabStorage } from '../../parts/stored.ts';
 
-const STATUS_MISTAKES = { BAD_INPUT: 'A status needs a text of at most 5,000 characters.' };
+const WRONG_TEXT = 'A status needs a text of at most 5,000 characters.';
+export const STATUS_MISTAKES = { BAD_INPUT: WRONG_TEXT, TOO_LARGE: WRONG_TEXT };
 
 export function postStatus({ author, inReplyTo, text, pictures = [], key }: Post): Promise<Outcome<unknown>> {
   return perform({

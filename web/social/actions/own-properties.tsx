@@ -38,6 +38,7 @@ type Edited = Pick<PropertyEditorProps, 'name' | 'value' | 'problem'>;
 export function OwnProperties({ entity, texts, needed, update }: OwnPropertiesProps): ReactNode {
   const [edited, setEdited] = useState<Edited | null>(null);
   const [attempts] = useState(() => new Attempts(isSameChange));
+  const [sent, setSent] = useState<readonly Change[]>([]);
   const box = useRef<HTMLDivElement>(null);
   const leave = (name: string | null): void => {
     setEdited(null);
@@ -52,13 +53,18 @@ export function OwnProperties({ entity, texts, needed, update }: OwnPropertiesPr
     }
     leave(was.name);
     const wanted = { change: { [name]: value }, ifVersion: entity.version };
+    setSent((others) => [...others, wanted]);
     const outcome = await attempts.send(wanted, (attempt) => update(name, attempt));
+    setSent((all) => all.filter((other) => other !== wanted));
     if (!('failure' in outcome)) return forget();
     const { text, code } = outcome.failure;
     // Does not replace an editor that the reader has opened since, and cannot come back to a page that they have left.
     if (box.current !== null && box.current.querySelector('form') === null) setEdited({ ...was, problem: text });
     else showToast({ tone: 'bad', text: `${name} is not changed. ${text}`, note: code, retry: null });
   };
+  const foreseen = [entity.properties, ...sent.map(({ change }) => change)].flatMap((each) => Object.entries(each));
+  // Null removes a property.
+  const properties = Object.fromEntries([...new Map(foreseen)].filter(([, value]) => value !== null));
   const editor =
     edited === null ? null : (
       <PropertyEditor
@@ -74,7 +80,7 @@ export function OwnProperties({ entity, texts, needed, update }: OwnPropertiesPr
   return (
     <div ref={box}>
       <Properties
-        entity={entity}
+        entity={{ ...entity, properties }}
         editing={edited === null || edited.name === null ? null : { name: edited.name, editor }}
         onEdit={(name, value) => setEdited({ name, value, problem: null })}
       />

@@ -1,6 +1,6 @@
 import { useNavigate, useRouterState } from '@tanstack/react-router';
 import { useState, type ReactNode, type FormEvent } from 'react';
-import { type StatusHeadFragment, StatusDocument } from '../../generated/later/graphql.ts';
+import { type StatusTextQuery, StatusTextDocument } from '../../generated/later/graphql.ts';
 import { FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { useObservable } from '../../parts/observable.ts';
@@ -56,25 +56,21 @@ function Deletion({ id }: { readonly id: string }): ReactNode {
 }
 
 function EditStatus({ id }: { readonly id: string }): ReactNode {
-  const [{ data, error }, readAgain] = useSteadyQuery({ query: StatusDocument, variables: { id } });
+  const [{ data, error, stale }, readAgain] = useSteadyQuery({ query: StatusTextDocument, variables: { id } });
   // A version that was refused because somebody else has changed the status. The form begins again with the newer one.
   const [refused, setRefused] = useState<string | null>(null);
-  const status = useLast(data?.status);
+  const status = useLast(stale ? null : data?.status);
   if (status !== null) {
     const { version } = status;
-    const onConflict = (edited: string): void => {
-      setRefused(edited);
-      readAgain();
-    };
     const key = refused === null || refused === version ? 'first' : version;
-    return <StatusForm key={key} status={status} onConflict={onConflict} />;
+    return <StatusForm key={key} status={status} onConflict={setRefused} />;
   }
-  if (data !== undefined) return <EmptyPanel>This status was deleted.</EmptyPanel>;
+  if (data?.status === null) return <EmptyPanel>This status was deleted.</EmptyPanel>;
   return error === undefined ? <Skeleton rows={1} kind="card" /> : <ErrorPanel error={error} onRetry={readAgain} />;
 }
 
 interface StatusFormProps {
-  readonly status: StatusHeadFragment;
+  readonly status: NonNullable<StatusTextQuery['status']>;
   /** Somebody else has changed the status since this version, which the reader edited. */
   readonly onConflict: (edited: string) => void;
 }

@@ -1,4 +1,6 @@
+import { graph } from '../../connection/page-client.ts';
 import { UpdatePersonDocument, UpdateStatusDocument } from '../../generated/later/graphql.ts';
+import { STATUS_MISTAKES } from './own-posts.ts';
 import { perform, type Mistakes, type Outcome } from './perform.ts';
 
 export interface EntityChange {
@@ -12,13 +14,20 @@ export interface EntityChange {
 
 /** `done`: the text of the toast. */
 export function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
+  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done }).then(onceShown);
 }
 
 export function updateStatus(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  return perform({ ...actOf(id, edited), document: UpdateStatusDocument, done });
+  const mistakes = 'text' in edited.change ? STATUS_MISTAKES : {};
+  return perform({ ...actOf(id, edited), mistakes, document: UpdateStatusDocument, done }).then(onceShown);
 }
 
 function actOf(id: string, { change, ifVersion, key, mistakes }: EntityChange) {
   return { input: { id, properties: change, ifVersion }, key, mistakes };
+}
+
+/** A form that closes or begins again must find the new values, not the old ones. */
+async function onceShown(outcome: Outcome<unknown>): Promise<Outcome<unknown>> {
+  if ('data' in outcome) await graph.untilShown();
+  return outcome;
 }

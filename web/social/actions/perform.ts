@@ -5,9 +5,15 @@ import { urqlClient, type SendingOptions } from '../../connection/page-client.ts
 import { PersonByIdDocument, type CommitNoteFragment } from '../../generated/graphql.ts';
 import { formatCount, formatMs } from '../../parts/format.ts';
 import { dismissToast, showToast } from '../../parts/toasts.ts';
-import { actingPerson } from './acting-person.ts';
+import { actingPerson, type ActingPerson } from './acting-person.ts';
 
 export type Outcome<Data> = { readonly data: Data } | { readonly failure: Failure };
+
+/** An earlier attempt that is repeated, with its key and for the person who made it, even if the reader acts as another one by now. */
+export interface Repeated {
+  readonly me: ActingPerson;
+  readonly key: string;
+}
 
 /** The result of a document with one mutation. */
 type Committed = Readonly<Record<string, { readonly commit: CommitNoteFragment } | null>>;
@@ -20,8 +26,6 @@ export interface Act<Data extends Committed> {
   /** Text of the toast if the mutation fails, such as `Not liked`. Absent: no toast, because the caller shows the reason. */
   readonly refused?: string;
   readonly retry?: (key: string) => void;
-  /** What must be read before the change is sent. */
-  readonly before?: () => Promise<void>;
   /** Takes the change back. The toast offers it for some seconds. */
   readonly undo?: () => void;
   /** Whether it is sent even if the page is being closed. */
@@ -51,14 +55,13 @@ const UNANSWERED_MS = 120_000;
  * effect once, because all attempts have the same key.
  */
 export async function perform<Data extends Committed>(act: Act<Data>): Promise<Outcome<Data>> {
-  const { document, key = newKey(), before, refused, retry } = act;
+  const { document, key = newKey(), refused, retry } = act;
   const startMs = performance.now();
   const me = actingPerson.get();
   let waiting = 0;
   const slow = setTimeout(() => {
     waiting = showToast({ tone: 'wait', text: 'Not saved yet, still trying.', note: '', retry: null });
   }, SLOW_MS);
-  await before?.();
   const variables = { input: { ...act.input, idempotencyKey: key } as never };
   const sending: SendingOptions = { unansweredMs: UNANSWERED_MS, keepalive: act.keepalive };
   const { data, error } = await urqlClient.mutation(document, variables, { sending });
@@ -89,8 +92,7 @@ export async function perform<Data extends Committed>(act: Act<Data>): Promise<O
 }
 
 function cachedNameOf(id: string): string {
-  const cached = urqlClient.readQuery(PersonByIdDocument, { id }, { requestPolicy: 'cache-only' });
-  return cached?.data?.user?.name ?? 'somebody else';
+  return urqlClient.readQuery(PersonByIdDocument, { id })?.data?.user?.name ?? 'somebody else';
 }
 
 const NOTHING_ANSWERED: Failure = {

@@ -1,12 +1,11 @@
 import { Link, useNavigate } from '@tanstack/react-router';
-import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
-import { readAnswer } from '../../connection/answers.ts';
-import { useLast, useSteadyQuery } from '../../connection/steady-query.ts';
-import { EgoMapDocument } from '../../generated/later/graphql.ts';
+import { useMemo, useRef, useState, type ReactNode } from 'react';
+import { useSteadyQuery } from '../../connection/steady-query.ts';
+import { EgoMapDocument, type EgoMapQuery } from '../../generated/later/graphql.ts';
 import { countOf } from '../../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { useSize } from '../../parts/use-width.ts';
-import { useGeneration, type LiveList } from '../lists/live-list.tsx';
+import { NewPill } from '../lists/paged-list.tsx';
 import { Avatar } from '../people/person-line.tsx';
 import { EgoMap } from './ego-map.tsx';
 import { EgoTools } from './ego-tools.tsx';
@@ -28,11 +27,10 @@ const noChange = (): void => undefined;
 export interface EgoGraphProps {
   readonly id: string;
   readonly view: EgoView;
-  readonly list: LiveList;
 }
 
 /** A person with their friends, the friendships between those, and friends of friends. */
-export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
+export function EgoGraph({ id, view }: EgoGraphProps): ReactNode {
   const box = useRef<HTMLDivElement>(null);
   const size = useSize(box);
   const isOwn = useActingPerson()?.id === id;
@@ -40,20 +38,15 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
   const [result, readAgain] = useSteadyQuery({
     query: EgoMapDocument,
     variables: { id, first: FRIENDS, reach: REACH },
-    requestPolicy: 'cache-and-network',
   });
-  const { generation, onReadAt } = list;
-  useGeneration(generation, readAgain);
-  const readAt = readAnswer(result.extensions)?.index ?? null;
-  useEffect(() => {
-    if (readAt !== null) onReadAt(readAt);
-  }, [readAt, onReadAt]);
-  const person = useLast(result.data?.user);
-  const { hidden, hops } = view;
-  // The same people stay the same object, so that the picture does not start again when it was only read again.
-  const people = useSame(
-    useMemo(() => (person === null ? [] : mapPeopleOf(person, { hops, hidden })), [person, hops, hidden]),
-  );
+  const latest = result.data?.user ?? null;
+  // Any change would move the whole picture, so it waits until the reader asks for it.
+  const [held, setHeld] = useState<typeof latest>(null);
+  if (held === null && latest !== null && !result.stale) setHeld(latest);
+  const person = held ?? latest;
+  const people = usePeople(person, view);
+  const hasChanged = JSON.stringify(usePeople(latest ?? person, view)) !== JSON.stringify(people);
+  const more = (latest?.friends?.totalCount ?? 0) - (person?.friends?.totalCount ?? 0);
   const show = (next: EgoView): void =>
     void navigate({
       to: '/u/$id',
@@ -66,6 +59,9 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
   const isAlone = person?.friends?.totalCount === 0;
   return (
     <div className={`ego ego-${view.as}`}>
+      <NewPill onClick={() => setHeld(latest)}>
+        {more > 0 ? countOf(more, 'new friend', 'new friends') : hasChanged || more < 0 ? 'Show changes' : null}
+      </NewPill>
       {result.error === undefined ? null : <ErrorPanel error={result.error} onRetry={readAgain} />}
       {isAlone ? <EmptyPanel>No friends yet.</EmptyPanel> : <EgoTools view={view} onChange={show} />}
       {isAlone && isOwn ? <SuggestedPeople id={id} /> : null}
@@ -92,14 +88,15 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
 
 /** A small picture of a person among their friends. It leads to the large one. */
 export function EgoPreview({ id, name }: { readonly id: string; readonly name: string }): ReactNode {
-  const [{ data }] = useSteadyQuery({
+  const [{ data, stale }] = useSteadyQuery({
     query: EgoMapDocument,
     variables: { id, ...PREVIEWED },
-    requestPolicy: 'cache-and-network',
   });
-  const user = data?.user ?? null;
-  const people = useSame(useMemo(() => (user === null ? [] : mapPeopleOf(user, VIEW)), [user]));
-  if (useActingPerson()?.id === id && people.length === 1) return <SuggestedPeople id={id} />;
+  const people = usePeople(data?.user ?? null, VIEW);
+  // The suggestions stay after the first friend is added, so that the reader can add more.
+  const [lonely, setLonely] = useState<string | null>(null);
+  if (lonely !== id && people.length === 1 && !stale) setLonely(id);
+  if (useActingPerson()?.id === id && lonely === id) return <SuggestedPeople id={id} />;
   return (
     <Link
       to="/u/$id"
@@ -123,7 +120,9 @@ function StillMap({ people }: { readonly people: readonly MapPerson[] }): ReactN
   );
 }
 
-function useSame<Value>(value: Value): Value {
+/** The same people stay the same object, so that the picture does not start again when it was only read again. */
+function usePeople(person: EgoMapQuery['user'], { hops, hidden }: EgoView): readonly MapPerson[] {
+  const value = useMemo(() => (person === null ? [] : mapPeopleOf(person, { hops, hidden })), [person, hops, hidden]);
   const [same, setSame] = useState(value);
   if (same === value || JSON.stringify(same) === JSON.stringify(value)) return same;
   setSame(value);

@@ -7,9 +7,10 @@ import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
 import { useObservable } from '../../parts/observable.ts';
 import { deleting } from '../actions/own-tools.ts';
-import { RepliedTo, StatusPictures, StatusTools } from '../../chunks.tsx';
+import { StatusPictures, StatusTools } from '../../chunks.tsx';
 import { Avatar } from '../people/person-line.tsx';
-import { setLiked, useOwnEdge } from '../actions/own-actions.ts';
+import { setLiked } from '../actions/likes.ts';
+import { useOwnEdge } from '../actions/own-edges.ts';
 
 interface StatusCardProps {
   readonly status: StatusCardFragment;
@@ -23,7 +24,7 @@ export function StatusCard(props: StatusCardProps): ReactNode {
   if (useObservable(deleting).has(status.id)) return null;
   return (
     <article className="card" data-card tabIndex={-1} aria-label={`Status: ${beginningOf(status.text, 80)}`}>
-      <RepliedTo status={status.id} />
+      <RepliedTo status={status} />
       {liked === undefined ? null : (
         <p className="card-reason faint">
           <bdi>{liked.name}</bdi> liked · <Time iso={liked.time} />
@@ -61,7 +62,7 @@ export function StatusCard(props: StatusCardProps): ReactNode {
 export function StatusActs({ status }: { readonly status: StatusCardFragment }): ReactNode {
   return (
     <div className="card-acts">
-      <LikeButton status={status.id} count={status.likedBy?.totalCount ?? null} />
+      <LikeButton status={status} />
       <StatusTools status={status} />
     </div>
   );
@@ -85,24 +86,35 @@ export function Author(props: { readonly author: StatusCardFragment['author'] })
   );
 }
 
-function LikeButton(props: { readonly status: string; readonly count: number | null }): ReactNode {
-  const edge = useOwnEdge('likes', props.status);
-  const isLiked = edge.isPresent === true;
-  const count = formatKnown(props.count);
+/** Above a reply: the status that it answers. */
+export function RepliedTo({ status: { inReplyTo: asked } }: Pick<StatusCardProps, 'status'>): ReactNode {
+  if (!asked) return null;
+  return (
+    <Link to="/s/$id" params={{ id: asked.id }} className="replied-to">
+      In answer to <bdi>{asked.author?.name ?? 'a deleted user'}</bdi>: <q dir="auto">{beginningOf(asked.text, 500)}</q>
+    </Link>
+  );
+}
+
+function LikeButton({ status }: Pick<StatusCardProps, 'status'>): ReactNode {
+  const isStored = status.ownLike?.totalCount === 1;
+  const { isPresent: isLiked, isPending } = useOwnEdge('likes', status.id, isStored);
+  const stored = status.likedBy?.totalCount ?? null;
+  const count = stored === null ? null : stored - Number(isStored) + Number(isLiked);
   return (
     <button
       type="button"
       className="act like"
       data-like
       aria-pressed={isLiked}
-      aria-busy={edge.isPending}
-      aria-label={`Like, ${countOf(props.count, 'like', 'likes')}`}
+      aria-busy={isPending}
+      aria-label={`Like, ${countOf(count, 'like', 'likes')}`}
       // Not `disabled`, here and in the other buttons: a button that becomes disabled when it is pressed loses the focus.
-      aria-disabled={edge.isPending}
-      onClick={() => edge.isPending || setLiked(props.status, !isLiked)}
+      aria-disabled={isPending}
+      onClick={() => isPending || setLiked(status.id, !isLiked)}
     >
       <Heart size={15} aria-hidden fill={isLiked ? 'currentColor' : 'none'} />
-      {props.count === 0 ? null : <span className="figure">{count}</span>}
+      {count === 0 ? null : <span className="figure">{formatKnown(count)}</span>}
     </button>
   );
 }

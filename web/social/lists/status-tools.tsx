@@ -13,7 +13,7 @@ export function StatusTools({ status }: { readonly status: StatusCardFragment })
   const me = useActingPerson();
   return (
     <>
-      <ReplyNote status={status.id} />
+      <ReplyNote status={status} />
       <button
         type="button"
         className="act"

@@ -2,13 +2,12 @@ import { Search } from 'lucide-react';
 import { useState, type ReactNode } from 'react';
 import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { FoundFriendsDocument, MutualFriendsDocument, PersonFriendsDocument } from '../../generated/later/graphql.ts';
-import type { LiveList } from '../lists/live-list.tsx';
 import { PagedList } from '../lists/paged-list.tsx';
 import { PersonLine, personSince } from './person-line.tsx';
 import { AFTER_TYPING_MS, useSettled } from './person-picker.tsx';
 
 /** The friends of a person, the latest first, or those with a name. */
-export function Friends({ id, list }: { readonly id: string; readonly list: LiveList }): ReactNode {
+export function Friends({ id }: { readonly id: string }): ReactNode {
   const [text, setText] = useState('');
   const wanted = useSettled(text.trim(), AFTER_TYPING_MS);
   return (
@@ -25,24 +24,23 @@ export function Friends({ id, list }: { readonly id: string; readonly list: Live
       </div>
       {wanted === '' ? (
         <PagedList
-          key="all"
           document={PersonFriendsDocument}
           variables={{ id }}
           pick={(data) => data.user?.friends}
           render={personSince}
           empty="No friends yet."
           skeleton="line"
-          list={list}
+          news={['friend', 'friends']}
         />
       ) : (
         <PagedList
-          key={wanted}
           document={FoundFriendsDocument}
           variables={{ id, text: wanted }}
           pick={(data) => data.searchUsers}
           render={(person) => <PersonLine person={person} />}
           empty="No friend of that name."
-          more="Show more"
+          isSearch
+          news={['match', 'matches']}
           skeleton="line"
         />
       )}
@@ -55,7 +53,7 @@ const MUTUAL_FRIENDS_SHOWN = 8;
 /** The friends that a person has in common with the acting person. Not shown if there are none. */
 export function MutualFriends(props: { readonly id: string; readonly withId: string }): ReactNode {
   const variables = { id: props.id, with: props.withId, first: MUTUAL_FRIENDS_SHOWN };
-  const [result] = useSteadyQuery({ query: MutualFriendsDocument, variables, requestPolicy: 'cache-and-network' });
+  const [result] = useSteadyQuery({ query: MutualFriendsDocument, variables });
   const mutual = result.data?.user?.mutualFriends;
   const people = (mutual?.edges ?? []).flatMap((edge) => (edge.node === null ? [] : [edge.node]));
   if (people.length === 0) return null;

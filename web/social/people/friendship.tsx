@@ -1,6 +1,6 @@
 import { UserCheck, UserPlus } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { urqlClient } from '../../connection/page-client.ts';
+import { useSteadyQuery } from '../../connection/steady-query.ts';
 import type { PersonLineFragment } from '../../generated/graphql.ts';
 import {
   BefriendDocument,
@@ -9,14 +9,12 @@ import {
   ChangeEntitiesDocument,
 } from '../../generated/later/graphql.ts';
 import { useObservable } from '../../parts/observable.ts';
-import { askWhoActs, useActingPerson, type ActingPerson, actingPerson } from '../actions/acting-person.ts';
+import { askWhoActs, useActingPerson, type ActingPerson } from '../actions/acting-person.ts';
 import { friendshipWith, unfriendLater } from '../actions/deletions.ts';
-import { settle, type Repeated, useOwnEdge } from '../actions/own-actions.ts';
 import { rememberOwnFriend } from '../actions/own-friends.ts';
-import type { OwnEdgeType } from '../actions/own-edges.ts';
+import { foresee, useOwnEdge, type OwnEdgeType } from '../actions/own-edges.ts';
 import { deleting } from '../actions/own-tools.ts';
-import { perform } from '../actions/perform.ts';
-import { conversations } from '../conversations.ts';
+import { perform, type Repeated } from '../actions/perform.ts';
 import { useAsksForFriends } from '../use-declared.ts';
 import { useAvoided } from './use-avoided.ts';
 
@@ -27,10 +25,74 @@ export interface FriendshipProps {
 }
 
 /** What the reader can do about a friendship with another person. */
-export function Friendship(props: FriendshipProps): ReactNode {
-  const asksForFriends = useAsksForFriends();
-  if (asksForFriends === null) return null;
-  return asksForFriends ? <AskedFriendship {...props} /> : <BefriendButton {...props} />;
+export function Friendship({ person, isBrief = false }: FriendshipProps): ReactNode {
+  const { id, name } = person;
+  const me = useActingPerson();
+  const hasRequests = useAsksForFriends();
+  const [{ data }] = useSteadyQuery({
+    query: FriendshipDocument,
+    variables: { me: me?.id ?? '', other: id, hasRequests: hasRequests === true },
+    pause: me === null || me.id === id || hasRequests === null,
+  });
+  const friend = useOwnEdge('friend', id, Boolean(data?.friend));
+  const asks = useOwnEdge('asks', id, Boolean(data?.asks));
+  const askedBy = useOwnEdge('askedby', id, Boolean(data?.askedby));
+  const blocks = useOwnEdge('blocks', id, Boolean(data?.blocks));
+  const isEnding = useObservable(deleting).has(friendshipWith(id));
+  if (me?.id === id || hasRequests === null) return null;
+  const isPending = isEnding || [friend, asks, askedBy, blocks].some((edge) => edge.isPending);
+  const isOff = isPending || (me !== null && data === undefined);
+  // The first button stays the same element when its text changes, so that it keeps the focus.
+  const button = (text: string, act: (me: ActingPerson) => void, icon?: ReactNode): ReactNode => (
+    <button
+      type="button"
+      className={icon !== undefined && !friend.isPresent ? 'button button-primary' : 'button'}
+      aria-busy={isPending}
+      aria-disabled={isOff}
+      onClick={() => {
+        // The reader may choose this person, who cannot befriend themselves.
+        if (me === null) askWhoActs((chosen) => chosen.id === id || act(chosen));
+        else if (!isOff) act(me);
+      }}
+    >
+      {icon}
+      {isBrief ? text.split(' ')[0] : text}
+    </button>
+  );
+  const removal = (text: string, type: OwnEdgeType, done: string): ReactNode =>
+    button(text, (my) => changeEdges(my, id, { add: [], remove: [type], done }));
+  const befriend = (my: ActingPerson): void => setFriend(person, true, { me: my });
+  const unfriend = (my: ActingPerson): void =>
+    hasRequests
+      ? unfriendLater(my, person)
+      : setFriend(person, false, { me: my, properties: data?.friend?.properties });
+  const block = (my: ActingPerson): void =>
+    changeEdges(my, id, { add: ['blocks'], remove: ['friend', 'asks', 'askedby'], done: `${name} is blocked` });
+  const plus = <UserPlus size={15} aria-hidden />;
+  const first = (): ReactNode => {
+    if (friend.isPresent) return button('Unfriend', unfriend, <UserCheck size={15} aria-hidden />);
+    if (askedBy.isPresent) return button('Accept friendship', befriend, plus);
+    if (asks.isPresent) return removal('Withdraw request', 'asks', 'Request withdrawn');
+    return button('Add friend', hasRequests ? (my) => ask(my, person) : befriend, plus);
+  };
+  if (blocks.isPresent)
+    return (
+      <>
+        <span className="faint" hidden={isBrief}>
+          Blocked: neither of you sees the other’s statuses.
+        </span>
+        {removal('Unblock', 'blocks', `${name} is no longer blocked`)}
+      </>
+    );
+  const mayAvoid = hasRequests && me !== null && !isBrief;
+  return (
+    <>
+      {first()}
+      {askedBy.isPresent && !friend.isPresent ? removal('Decline', 'askedby', `Request of ${name} declined`) : null}
+      {mayAvoid ? <MuteButton person={person} /> : null}
+      {mayAvoid ? button('Block', block) : null}
+    </>
+  );
 }
 
 export function MuteButton({ person: { id, name } }: FriendshipProps): ReactNode {
@@ -46,141 +108,37 @@ export function MuteButton({ person: { id, name } }: FriendshipProps): ReactNode
   );
 }
 
-/** Adds or removes a friendship of the acting person. Not shown on their own page. */
-function BefriendButton({ person, isBrief = false }: FriendshipProps): ReactNode {
-  const me = useActingPerson();
-  const edge = useOwnEdge('friend', person.id);
-  if (me?.id === person.id) return null;
-  const isFriend = edge.isPresent === true;
-  const isOff = edge.isPending || (me !== null && edge.isPresent === null);
-  return (
-    <button
-      type="button"
-      className={isFriend ? 'button' : 'button button-primary'}
-      aria-busy={edge.isPending}
-      aria-disabled={isOff}
-      onClick={() => isOff || setFriend(person.id, person.name, !isFriend)}
-    >
-      {isFriend ? <UserCheck size={15} aria-hidden /> : <UserPlus size={15} aria-hidden />}
-      {isFriend ? 'Unfriend' : isBrief ? 'Add' : 'Add friend'}
-    </button>
-  );
+interface FriendshipChange extends Pick<Repeated, 'me'>, Partial<Pick<Repeated, 'key'>> {
+  /** Those of the friendship that is ended, so that Undo brings them back. */
+  readonly properties?: Readonly<Record<string, unknown>> | undefined;
 }
 
-/** The same where friendships are asked for and accepted. */
-function AskedFriendship({ person, isBrief = false }: FriendshipProps): ReactNode {
-  const me = useActingPerson();
-  const { id, name } = person;
-  const friend = useOwnEdge('friend', id);
-  const asks = useOwnEdge('asks', id);
-  const askedBy = useOwnEdge('askedby', id);
-  const blocks = useOwnEdge('blocks', id);
-  const isEnding = useObservable(deleting).has(friendshipWith(id));
-  if (me?.id === id) return null;
-  const isPending = isEnding || [friend, asks, askedBy, blocks].some((edge) => edge.isPending);
-  const isOff = isPending || (me !== null && friend.isPresent === null);
-  const button = (text: string, act: (me: ActingPerson) => void, icon?: ReactNode): ReactNode => (
-    <button
-      key={text}
-      type="button"
-      className={icon !== undefined && friend.isPresent !== true ? 'button button-primary' : 'button'}
-      aria-busy={isPending}
-      aria-disabled={isOff}
-      onClick={() => {
-        if (me === null) askWhoActs();
-        else if (!isOff) act(me);
-      }}
-    >
-      {icon}
-      {isBrief ? text.split(' ')[0] : text}
-    </button>
-  );
-  if (blocks.isPresent === true)
-    return [
-      <span key="blocked" className="faint" hidden={isBrief}>
-        Blocked: neither of you sees the other’s statuses.
-      </span>,
-      button('Unblock', (my) =>
-        changeEdges(my, id, { add: [], remove: ['blocks'], done: `${name} is no longer blocked` }),
-      ),
-    ];
-  const block = isBrief
-    ? null
-    : [
-        <MuteButton key="mute" person={person} />,
-        button('Block', (my) =>
-          changeEdges(my, id, { add: ['blocks'], remove: ['friend', 'asks', 'askedby'], done: `${name} is blocked` }),
-        ),
-      ];
-  if (friend.isPresent === true)
-    return [button('Unfriend', (my) => unfriendLater(my, person), <UserCheck size={15} aria-hidden />), block];
-  if (askedBy.isPresent === true)
-    return [
-      button('Accept friendship', () => setFriend(id, name, true), <UserPlus size={15} aria-hidden />),
-      button('Decline', (my) =>
-        changeEdges(my, id, { add: [], remove: ['askedby'], done: `Request of ${name} declined` }),
-      ),
-      block,
-    ];
-  if (asks.isPresent === true)
-    return button('Withdraw request', (my) =>
-      changeEdges(my, id, { add: [], remove: ['asks'], done: 'Request withdrawn' }),
-    );
-  return [
-    button('Add friend', (my) => ask(my, person), <UserPlus size={15} aria-hidden />),
-    me === null ? null : block,
-  ];
-}
-
-/** `properties`: those of a friendship that was ended and is begun again. */
 export function setFriend(
-  friend: string,
-  name: string,
+  person: Pick<PersonLineFragment, 'id' | 'name'>,
   isFriend: boolean,
-  { properties, ...repeated }: Partial<Repeated> & { readonly properties?: Properties } = {},
+  change: FriendshipChange,
 ): void {
-  const me = repeated.me ?? actingPerson.get();
-  if (me === null) {
-    askWhoActs(({ id }) => {
-      // The reader may choose this person, who cannot befriend themselves.
-      if (id !== friend) setFriend(friend, name, isFriend);
-    });
-    return;
-  }
-  const common = {
-    key: repeated.key,
-    retry: (key: string) => setFriend(friend, name, isFriend, { me, key, ...(properties ? { properties } : {}) }),
-  };
+  const { id: friend, name } = person;
+  const { me, properties } = change;
+  const common = { key: change.key, retry: (key: string) => setFriend(person, isFriend, { ...change, key }) };
   if (isFriend) rememberOwnFriend(me.id, friend);
-  let former: Properties = {};
   const sent = isFriend
     ? perform({
         ...common,
-        input: { user: me.id, friend, ...(properties ? { properties } : {}) },
+        input: { user: me.id, friend, properties },
         document: BefriendDocument,
         done: `Friends with ${name}`,
         refused: `Not friends with ${name}`,
       })
     : perform({
         ...common,
-        before: async () => {
-          former = await propertiesOfFriendship(me.id, friend);
-        },
         input: { user: me.id, friend },
         document: UnfriendDocument,
         done: `No longer friends with ${name}`,
         refused: `Could not unfriend ${name}`,
-        undo: () => setFriend(friend, name, true, { me, properties: former }),
+        undo: () => setFriend(person, true, { me, properties }),
       });
-  settle(sent, { me, type: 'friend', to: friend, isPresent: isFriend });
-}
-
-type Properties = Readonly<Record<string, unknown>>;
-
-/** Read before a friendship is ended, so that Undo brings them back. */
-async function propertiesOfFriendship(me: string, friend: string): Promise<Properties> {
-  const { data } = await urqlClient.query(FriendshipDocument, { me, friend }, { requestPolicy: 'network-only' });
-  return data?.association?.properties ?? {};
+  void foresee(sent, { me, type: 'friend', to: friend, isPresent: isFriend });
 }
 
 function ask(me: ActingPerson, { id, name }: PersonLineFragment): void {
@@ -191,7 +149,7 @@ function ask(me: ActingPerson, { id, name }: PersonLineFragment): void {
     refused: `Could not ask ${name}`,
     mistakes: { FORBIDDEN: 'They take no requests from you.' },
   });
-  settle(sent, { me, type: 'asks', to: id, isPresent: true });
+  void foresee(sent, { me, type: 'asks', to: id, isPresent: true });
 }
 
 interface EdgeChanges {
@@ -209,8 +167,6 @@ function changeEdges(me: ActingPerson, to: string, { add, done, remove }: EdgeCh
     ...remove.map((type) => ({ removeAssociation: edgeOf(type) })),
   ];
   const sent = perform({ document: ChangeEntitiesDocument, input: { operations }, done, refused: 'Not changed' });
-  // A block hides replies.
-  if ([...add, ...remove].includes('blocks')) void sent.then(() => conversations.askAgain());
-  for (const type of add) settle(sent, { me, type, to, isPresent: true });
-  for (const type of remove) settle(sent, { me, type, to, isPresent: false });
+  for (const type of add) void foresee(sent, { me, type, to, isPresent: true });
+  for (const type of remove) void foresee(sent, { me, type, to, isPresent: false });
 }
