@@ -2,6 +2,8 @@ import { Kind, type FieldDefinitionNode, type ConstDirectiveNode } from 'graphql
 import { locationOf, namedType, directiveValue, isRequired } from './type-nodes.ts';
 import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, DeclaredProperties, Declarations } from '#server/graph/declarations.ts';
+import { isBuiltIn } from './later-files.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
 /** The association type that one field declares. */
@@ -146,17 +148,21 @@ export function rulesOf(
   };
 }
 
-/** Rejects a list whose entities and associations have an indexed property of the same name: `where` and `orderBy` name both alike. */
+/**
+ * Rejects a list whose entities and associations have an indexed property of the same name: `where` and `orderBy` name both alike.
+ * A built-in property gives way to that of the app.
+ */
 export function refuseSameIndexes(
   { node, type, toType, single }: AssociationClaim,
   { entities, associations }: Pick<Declarations, 'entities' | 'associations'>,
+  known: KnownDefinitions,
   errors: SchemaErrors,
 ): void {
   const own = entities.get(toType)?.properties;
   const properties = associations.get(type)?.properties;
   if (single || properties === undefined) return;
   for (const { name, isIndexed } of properties.properties.values())
-    if (isIndexed === true && own?.get(name)?.isIndexed === true)
+    if (isIndexed === true && own?.get(name)?.isIndexed === true && !isBuiltIn(known.field(toType, name)))
       errors.add(
         node,
         `${node.name.value} cannot be searched by both ${toType}.${name} and ${properties.type}.${name}: give one of them another name, or leave its @index out`,

@@ -54,7 +54,7 @@ export class DeclarationReader {
       for (const field of object.fields ?? []) claims.push(...this.#claimsOf(object, field));
     }
     const associations = joinClaims(claims, this.#errors);
-    for (const claim of claims) refuseSameIndexes(claim, { entities, associations }, this.#errors);
+    for (const claim of claims) refuseSameIndexes(claim, { entities, associations }, this.#known, this.#errors);
     return { entities, associations };
   }
 

@@ -24,9 +24,9 @@ const reserved = {
     ChangeAssociationTypeInput ClusterEvent ClusterEventKind ClusterLink ClusterNode Commit CommitEvent
     CommitStats CreateEntityInput CreateUserInput DatabaseEvent DateTime DateTimeFilter DeleteInput
     DeletePayload DeletionRule Entity EntityChange EntityConnection EntityEdge EntityPayload EventPosition
-    FeedConnection FloatFilter FriendshipInput FriendshipPayload IDFilter IntFilter JSON JSONObject LikeInput
+    FloatFilter FriendshipInput FriendshipPayload IDFilter IntFilter JSON JSONObject LikeInput
     LikePayload LinkEvent LogIndex MessageEvent Mutation MutationOutcome MutationStatus
-    MutualFriendConnection Node PageInfo PostStatusInput Query RemoveAssociationInput RoleEvent Sequence
+    Node PageInfo PostStatusInput Query RemoveAssociationInput RoleEvent Sequence
     SortDirection Status StatusConnection StatusEdge StatusPayload StringFilter Subscription TimelineConnection
     TimelineEdge UnfriendInput UnlikeInput UpdateEntityInput UpdateStatusInput UpdateUserInput User
     UserConnection UserEdge UserPayload VoteEvent`,

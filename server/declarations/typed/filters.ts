@@ -2,7 +2,8 @@
  * The arguments `where`, `orderBy` and `thenBy` of lists. Entities are found and sorted by their properties with an index and by their times,
  * and found by their associations. `../filterable.ts` reads what clients send.
  */
-import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import type { FieldDefinitionNode, InputObjectTypeDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { isBuiltIn } from '../later-files.ts';
 import { directiveOf, namedType, itemOf } from '../type-nodes.ts';
 import { inputText, listTypesOf, type ListTypes } from './association-properties.ts';
 import { inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
@@ -24,10 +25,12 @@ interface Inputs {
 export function inputsOf(entity: ObjectTypeDefinitionNode, known: KnownDefinitions): Inputs {
   const type = entity.name.value;
   const [first] = indexedFields(entity, known);
-  return {
-    filter: inputFor(type, 'Filter', { first: first?.name.value ?? 'id', known }),
-    order: inputFor(type, 'Order', { first: first?.name.value ?? 'createdAt', known }),
-  };
+  // An input of the app may happen to begin like that of a built-in type. All parts of a generated one have one location.
+  const isSame = (input: InputObjectTypeDefinitionNode | undefined, start: string): boolean =>
+    input?.fields?.[0]?.name.value === start && (!isBuiltIn(entity) || input.loc === input.name.loc);
+  const named = (ending: string, otherwise: string): string =>
+    nameFor(type, ending, (name) => !known.has(name) || isSame(known.input(name), first?.name.value ?? otherwise));
+  return { filter: named('Filter', 'id'), order: named('Order', 'createdAt') };
 }
 
 /**
@@ -81,13 +84,9 @@ interface Filtered {
 
 function textsOf({ type, entity, ofAssociations, inputs }: Filtered, known: KnownDefinitions) {
   const own = entity === undefined ? [] : indexedFields(entity, known);
-  // The server refuses an index on both of two properties with the same name.
-  const others = ofAssociations.filter(({ name }) => own.every((field) => field.name.value !== name.value));
-  const indexed = [...own, ...others];
-  const isTaken = (name: string): boolean =>
-    [...(entity?.fields ?? []), ...(others.length === 0 ? [] : ofAssociations)].some(
-      (field) => field.name.value === name,
-    );
+  // Of two indexed properties with one name, that of the association counts (`refuseSameIndexes`).
+  const indexed = [...own.filter(({ name }) => !isIn(ofAssociations, name.value)), ...ofAssociations];
+  const isTaken = (name: string): boolean => isIn([...(entity?.fields ?? []), ...ofAssociations], name);
   const times = ['createdAt', 'updatedAt'].filter((name) => entity !== undefined && !isIn(indexed, name));
   const enums = new Set(indexed.map(({ type: of }) => namedType(of).name.value).filter((name) => known.isEnum(name)));
   const fields = (typeOf: (field: FieldDefinitionNode) => string): string =>

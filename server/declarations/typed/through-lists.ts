@@ -3,7 +3,7 @@ import { Kind, print } from 'graphql';
 import type { DefinitionNode, FieldDefinitionNode, InputValueDefinitionNode } from 'graphql';
 import { operatorName } from '#schema/logical-operators.ts';
 import { edgeOrders } from '#server/graph/through-fields.ts';
-import { directiveOf, isEntityType, itemOf, locatedAt } from '../type-nodes.ts';
+import { directiveOf, isEntityType, itemOf, locatedAt, namedType } from '../type-nodes.ts';
 import { isAbsentOr, nameFor } from './entity-operations.ts';
 import { argumentsText, inputsOf } from './filters.ts';
 import { KnownDefinitions } from './known-definitions.ts';
@@ -18,16 +18,20 @@ export function expandThroughLists(
   const known = new KnownDefinitions(definitions);
   const byItemType = new Map<string, readonly DefinitionNode[]>();
   const expand = (field: FieldDefinitionNode): FieldDefinitionNode => {
-    const item = itemOf(field.type);
+    if (directiveOf(field, 'through') === undefined) return field;
+    // A file may define the connection itself. It then stays, and the field only gets its arguments.
+    const isPlain = itemOf(field.type) === null && (field.arguments ?? []).length === 0;
+    const nodes = isPlain ? known.field(namedType(field.type).name.value, 'nodes') : undefined;
+    const item = itemOf((nodes ?? field).type);
     const named = item?.kind === Kind.NON_NULL_TYPE ? item.type : item;
-    if (directiveOf(field, 'through') === undefined || named?.kind !== Kind.NAMED_TYPE) return field;
+    if (named?.kind !== Kind.NAMED_TYPE) return field;
     const type = named.name.value;
     const definitionsOfList = () => definitionsFrom(listText(type, known)).map((each) => locatedAt(named.loc, each));
     const [holder] = byItemType.getOrInsertComputed(type, definitionsOfList);
     const list = holder?.kind === Kind.OBJECT_TYPE_DEFINITION ? holder.fields?.[0] : undefined;
     return list === undefined
       ? field
-      : { ...field, type: list.type, arguments: [...paging, ...(list.arguments ?? [])] };
+      : { ...field, type: nodes ? field.type : list.type, arguments: [...paging, ...(list.arguments ?? [])] };
   };
   const expanded = definitions.map((each) =>
     isEntityType(each) ? { ...each, fields: (each.fields ?? []).map(expand) } : each,

@@ -131,6 +131,11 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     });
   }
 
+  /** False: it is newest first. */
+  get isSorted(): boolean {
+    return this.#order.orders.length > 0;
+  }
+
   readonly cursor = (edge: ThroughEdge): string => edge.cursor?.() ?? '';
 
   readonly count = (): MaybePromise<number | null> =>

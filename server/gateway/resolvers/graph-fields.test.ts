@@ -291,21 +291,12 @@ describe('a user', () => {
 
   test('has a feed that says when it leaves friends out', async () => {
     const { gateway, ada } = await crowd(10_000);
-    const partial = async (): Promise<unknown> => {
-      const { data, extensions } = await gateway.execute(
-        'query($id: ID!) { user(id: $id) { feed { isCut nodes { id } } } }',
-        {
-          id: ada,
-        },
-      );
-      const marked: unknown = Reflect.get(Object(extensions?.['instaface']), 'partial');
-      expect(data).toMatchObject({ user: { feed: { isCut: marked !== undefined } } });
-      return marked;
-    };
-    expect(await partial()).toBeUndefined();
+    const query = 'query($id: ID!) { user(id: $id) { feed { isCut nodes { id } } } }';
+    const isCut = async (): Promise<unknown> => at(await gateway.data(query, { id: ada }), 'user', 'feed', 'isCut');
+    expect(await isCut()).toBe(false);
     await gateway.befriend(ada, await gateway.user('one-more'));
     // An answer that was asked for twice would be cached.
-    expect([await partial(), await partial(), await partial()]).toEqual([['feed'], ['feed'], ['feed']]);
+    expect([await isCut(), await isCut(), await isCut()]).toEqual([true, true, true]);
   });
 
   test('has a feed of what friends posted, newest first across all of them', async () => {

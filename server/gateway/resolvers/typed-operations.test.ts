@@ -332,7 +332,6 @@ test('names that are stated are used, and where something else has a name, Entit
   const id = textAt(made, 'createSearch', 'search', 'id');
   const search = 'query($id: ID!) { searchEntity(id: $id) { words } searches { totalCount } }';
   expect(await gateway.data(search, { id })).toEqual({ searchEntity: { words: 'a' }, searches: { totalCount: 1 } });
-  // The connection of statuses is called FeedConnection.
   await gateway.data('mutation { createFeed(input: { of: "b" }) { feed { id } } }');
   expect(await gateway.data('{ feeds { nodes { of } } }')).toEqual({ feeds: { nodes: [{ of: 'b' }] } });
   const kind = 'mutation { createLike(input: { of: "b" }) { __typename like { of } } }';
