@@ -7,6 +7,7 @@ import { connection, followSession, urqlClient, pagePath } from './connection/pa
 import { actAs, followOtherTabs } from './social/actions/acting-person.ts';
 import { DeclaredDocument } from './generated/graphql.ts';
 import { loadAhead } from './chunks.tsx';
+import { guardDoubleClicks } from './parts/double-click.ts';
 import { keepFocus } from './parts/focus.ts';
 import { router } from './shell/router.tsx';
 import './parts/theme.ts';
@@ -24,6 +25,7 @@ takeArrival();
 followSession(actAs);
 followOtherTabs();
 keepFocus();
+guardDoubleClicks();
 // Before anything asks for it, so that the state of the cluster is shown soon.
 connection.retryNow();
 // Pages about people wait for it.
