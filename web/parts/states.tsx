@@ -1,11 +1,21 @@
 import { CircleAlert } from 'lucide-react';
 import { Component, type ReactNode } from 'react';
-import type { CombinedError } from 'urql';
+import { CombinedError } from 'urql';
+import type { GraphResultError } from '#server/client/client.ts';
 import { failureOf } from '../connection/failure.ts';
+import { reloadPage } from './stored.ts';
 
-/** Replaces content that could not be read: shows the reason and a button to retry. */
-export function ErrorPanel(props: { readonly error: CombinedError; readonly onRetry: () => void }): ReactNode {
-  const failure = failureOf(props.error);
+interface ErrorPanelProps {
+  /** Without one, nothing is shown. */
+  readonly error: CombinedError | GraphResultError | undefined;
+  /** Default: loads the page again. A live query has already retried what a retry can mend. */
+  readonly onRetry?: () => void;
+}
+
+/** Says why content could not be read, with a button to retry. */
+export function ErrorPanel({ error, onRetry = reloadPage }: ErrorPanelProps): ReactNode {
+  if (error === undefined) return null;
+  const failure = failureOf(error instanceof CombinedError ? error : new CombinedError({ graphQLErrors: [error] }));
   return (
     <div className="panel-state" role="alert">
       <CircleAlert size={16} aria-hidden />
@@ -16,7 +26,7 @@ export function ErrorPanel(props: { readonly error: CombinedError; readonly onRe
           {failure.requestId === null ? '' : ` · request ${failure.requestId}`}
         </p>
       </div>
-      <button type="button" className="button" onClick={props.onRetry}>
+      <button type="button" className="button" onClick={onRetry}>
         Retry
       </button>
     </div>
@@ -48,6 +58,11 @@ export function Skeleton(props: { readonly rows: number; readonly kind: 'card' |
       ))}
     </div>
   );
+}
+
+/** Stands for content that has not arrived: grey lines, or the reason. */
+export function Pending({ rows, ...failed }: ErrorPanelProps & { readonly rows: number }): ReactNode {
+  return failed.error === undefined ? <Skeleton rows={rows} kind="line" /> : <ErrorPanel {...failed} />;
 }
 
 interface Props {

@@ -8,7 +8,7 @@ interface Kept {
   readonly form: string;
   /** Only the fields that the reader has changed. */
   readonly typed: Readonly<Partial<Record<string, string>>>;
-  /** All fields as they were saved when the reader began. */
+  /** All fields as they were saved. For a changed one: when the reader began to change it. */
   readonly saved: Texts<string>;
 }
 
@@ -47,7 +47,7 @@ export interface Unsaved<Field extends string> {
   readonly write: (change: Partial<Texts<Field>>) => void;
   /** Call it when the fields are saved. */
   readonly forget: () => void;
-  /** The form was opened with texts of an earlier time. `outdated`: what they replace has been changed since by somebody else. */
+  /** `unsaved`: the form was opened with texts of an earlier time. `outdated`: somebody else has changed what the reader's texts replace. */
   readonly found: 'nothing' | 'unsaved' | 'outdated';
   readonly isDiscarded: boolean;
   /** Shows what is saved instead of the texts that were found. The next call takes that back. */
@@ -55,38 +55,37 @@ export interface Unsaved<Field extends string> {
 }
 
 /**
- * The fields of a form, which begin with what is saved. What the reader types is kept until it is saved, also if the form is closed, the
- * page is left or loaded again. `form`: names the form and the thing that it changes.
+ * The fields of a form. They show what is saved, also as that changes, until the reader types into them. What the reader types is kept until
+ * it is saved, also if the form is closed, the page is left or loaded again. `form`: names the form and the thing that it changes.
  */
-export function useUnsaved<Field extends string>(form: string, savedNow: Texts<Field>): Unsaved<Field> {
-  const [saved] = useState(savedNow);
+export function useUnsaved<Field extends string>(form: string, saved: Texts<Field>): Unsaved<Field> {
+  const changedIn = (typed: Kept['typed']) =>
+    Object.entries(typed).filter(([field, text]) => text !== saved[field as Field]);
+  const untouched: Kept = { form, typed: {}, saved };
   const [found] = useState(() => {
-    const kept = forms.get(form);
+    const earlier = forms.get(form);
     // The answer to the last attempt may have been lost, and the texts saved.
-    const isSaved = Object.entries(kept?.typed ?? {}).every(([field, text]) => text === saved[field as Field]);
-    return isSaved ? null : kept;
+    return earlier !== null && changedIn(earlier.typed).length > 0 ? earlier : null;
   });
-  const [typed, setTyped] = useState(found?.typed ?? {});
-  const [discarded, setDiscarded] = useState<Kept['typed'] | null>(null);
-  const set = (next: Kept['typed']): void => {
-    const changed = Object.entries(next).filter(([field, text]) => text !== saved[field as Field]);
-    forms.keep({ form, typed: Object.fromEntries(changed), saved });
-    setTyped(next);
+  const [kept, setKept] = useState(found ?? untouched);
+  const [discarded, setDiscarded] = useState<Kept | null>(null);
+  const set = (next: Kept, aside: Kept | null): void => {
+    forms.keep(next);
+    setKept(next);
+    setDiscarded(aside);
   };
-  const isOutdated = Object.keys(found?.typed ?? {}).some((field) => found?.saved[field] !== saved[field as Field]);
+  const isOutdated = changedIn(kept.typed).some(([field]) => kept.saved[field] !== saved[field as Field]);
   return {
-    fields: { ...saved, ...typed },
+    fields: { ...saved, ...kept.typed },
     write: (change) => {
-      set({ ...typed, ...change });
-      setDiscarded(null);
+      const typed = Object.fromEntries(changedIn({ ...kept.typed, ...change }));
+      const begun = Object.entries(kept.saved).filter(([field]) => Object.hasOwn(kept.typed, field));
+      set({ form, typed, saved: { ...saved, ...Object.fromEntries(begun) } }, null);
     },
-    forget: () => forms.keep({ form, typed: {}, saved }),
-    found: found === null ? 'nothing' : isOutdated ? 'outdated' : 'unsaved',
+    forget: () => forms.keep(untouched),
+    found: isOutdated ? 'outdated' : (found ?? discarded) === null ? 'nothing' : 'unsaved',
     isDiscarded: discarded !== null,
-    toggleDiscarded: () => {
-      set(discarded ?? {});
-      setDiscarded(discarded === null ? typed : null);
-    },
+    toggleDiscarded: () => (discarded === null ? set(untouched, kept) : set(discarded, null)),
   };
 }
 
@@ -95,7 +94,7 @@ const TEXTS = {
   outdated: 'You have not saved this yet, and it was changed elsewhere since. Saving replaces that change.',
 };
 
-/** Shown in a form that opens with what the reader typed earlier. Its button shows what is saved instead, and can be undone. */
+/** Shown in a form that opens with what the reader typed earlier, or whose texts are outdated. Its button shows what is saved instead, and can be undone. */
 export function UnsavedNote({ of }: { readonly of: Omit<Unsaved<string>, 'write'> }): ReactNode {
   if (of.found === 'nothing') return null;
   return (
