@@ -167,12 +167,18 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
       await page.getByLabel('Present password').fill(password);
       await page.getByLabel('New password').fill('another long phrase');
       await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Change password' }).click()]);
+      await page.getByText('Your password is changed.').waitFor();
       await page.getByRole('link', { name: 'Home', exact: true }).click();
       await postIn(page, 'After the change');
       await postIn(other, 'From the other tab');
 
       await openAccount();
+      await page.route('**/graphql', (route) => route.abort());
       await page.getByRole('button', { name: 'Sign out everywhere' }).click();
+      await page.getByRole('alert').getByText('No reply.').waitFor();
+      await page.unrouteAll();
+      await page.getByRole('button', { name: 'Sign out everywhere' }).click();
+      await page.getByText('You are signed out everywhere.').waitFor();
       for (const tab of [page, other]) await tab.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
       await close();
     },
@@ -271,6 +277,7 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
     await openAccount();
     await page.getByText('Delete your account').click();
     await page.getByRole('button', { name: 'Delete with a passkey' }).click();
+    await page.getByText('Your account is deleted.').waitFor();
     await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
     await close();
   });

@@ -1,8 +1,10 @@
-import { useState, type ReactNode, type SyntheticEvent } from 'react';
+import { type ReactNode, type SyntheticEvent } from 'react';
 import { GraphError } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { Problem } from '../parts/states.tsx';
+import { tabStorage } from '../parts/stored.ts';
 import { showToast } from '../parts/toasts.ts';
+import { problemOf, useAction } from '../parts/use-action.ts';
 import { personPrompt } from '../social/actions/acting-person.ts';
 import { setArrival } from './arrival.ts';
 
@@ -23,16 +25,10 @@ interface AccountFormProps {
 
 /** Fields, buttons, and why the last attempt has failed. */
 export function AccountForm({ act, children, does, others = {}, tone = 'primary' }: AccountFormProps): ReactNode {
-  const [problem, setProblem] = useState<string | null>(null);
-  const [isSending, setIsSending] = useState(false);
+  const { isSending, problem, run } = useAction(explain);
   const send = (event: SyntheticEvent, chosen: Act): void => {
     event.preventDefault();
-    if (isSending) return;
-    setIsSending(true);
-    setProblem(null);
-    void chosen()
-      .catch((error: unknown) => setProblem(problemOf(error)))
-      .finally(() => setIsSending(false));
+    run(chosen);
   };
   return (
     <form className="fields join" onSubmit={(event) => send(event, act)}>
@@ -56,9 +52,8 @@ export function AccountForm({ act, children, does, others = {}, tone = 'primary'
   );
 }
 
-function problemOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  if (error.name === 'NotAllowedError') return 'The browser has given no passkey.';
+function explain(error: unknown): string {
+  if (error instanceof Error && error.name === 'NotAllowedError') return 'The browser has given no passkey.';
   if (error instanceof GraphError) {
     const { code, field, reason } = error;
     if (code === 'CONFLICT' && field === 'email')
@@ -69,7 +64,7 @@ function problemOf(error: unknown): string {
     if (code === 'RATE_LIMITED') return 'Too many attempts. Wait a few minutes and try again.';
     if (reason === 'CREDENTIALS_WRONG' && graph.session !== null) return 'The password is wrong.';
   }
-  return `${capitalized(error.message.replace(/\.$/, ''))}.`;
+  return problemOf(error);
 }
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -84,12 +79,24 @@ export function done(text: string): void {
   closeAccountDialog();
 }
 
+const DONE_KEY = 'instaface.done';
+
+/** Confirms an action after which the page is loaded again. The next page shows the toast, once it has loaded this file. */
+export function confirmAfterLoad(text: string): void {
+  tabStorage.setItem(DONE_KEY, text);
+}
+
+const doneBefore = tabStorage.getItem(DONE_KEY);
+tabStorage.removeItem(DONE_KEY);
+if (doneBefore !== null) showToast({ text: doneBefore, tone: 'ok', note: '', retry: null });
+
 const DELETE = `mutation ($password: String, $passkey: JSON, $attempt: String, $answer: String, $along: [String!]) {
   deleteAccount(password: $password, passkey: $passkey, attempt: $attempt, answer: $answer, along: $along) }`;
 
 export async function deleteAccount(variables: Record<string, unknown>): Promise<void> {
   await graph.mutate(DELETE, variables);
   closeAccountDialog();
+  confirmAfterLoad('Your account is deleted.');
   void graph.signOut();
 }
 

@@ -4,13 +4,14 @@ import { askForPasskey, canUsePasskeys } from '../connection/passkeys.ts';
 import { DeleteStatusDocument, OwnStatusesDocument } from '../generated/later/graphql.ts';
 import { deleteLater } from '../social/actions/deletions.ts';
 import { AccountForm, deleteAccount } from './account-form.tsx';
-import { providerButtons, useConnected } from './open-id.tsx';
+import { providerButtons } from './open-id.tsx';
 import { ProvenForm } from './proven-form.tsx';
+import { useOwnAccount } from './use-own-account.ts';
 
 /** Deletes the reader's account, or their profile if they have none. `user`: its id, if the person is of the social graph. */
 export function DeletionForm({ user }: { readonly user: string | null }): ReactNode {
   const [takesStatuses, setTakesStatuses] = useState(false);
-  const connected = useConnected();
+  const { connected } = useOwnAccount();
   const offer = user !== null && (
     <>
       <p className="faint">

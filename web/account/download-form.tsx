@@ -3,7 +3,7 @@ import { downloadMyData } from '#server/client/download.ts';
 import { graph } from '../connection/page-client.ts';
 import { saveFile } from '../parts/save-file.ts';
 import { useIsSocial } from '../social/use-declared.ts';
-import { AccountForm } from './account-form.tsx';
+import { AccountForm, done } from './account-form.tsx';
 
 /** Saves what the deletion of the reader's account would remove. */
 export function DownloadForm(): ReactNode {
@@ -13,6 +13,7 @@ export function DownloadForm(): ReactNode {
     saveFile('my-data.jsonl', file);
     const [, count] = /"filesLeftOut":(\d+)\}\s*$/.exec(await file.slice(-100).text()) ?? [];
     if (count !== undefined) throw new Error(`The download is saved, but lacks ${count} of your files. It names them.`);
+    done('Your data is saved as my-data.jsonl.');
   };
   return (
     <AccountForm does="Download everything" act={download}>

@@ -1,5 +1,5 @@
 /** The forms that ask for a link by mail. */
-import { useEffect, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 import { requestSignInLink } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { isNamedByEmail } from '../connection/session.ts';
@@ -7,8 +7,9 @@ import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { useApp } from '../data/app/use-app.ts';
 import { AccountForm, capitalized, changeEmail, done } from './account-form.tsx';
-import { providerButtons, useConnected } from './open-id.tsx';
+import { providerButtons } from './open-id.tsx';
 import { ProvenForm } from './proven-form.tsx';
+import { useOwnAccount } from './use-own-account.ts';
 
 const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
 
@@ -45,21 +46,14 @@ export function SignInLinkForm(): ReactNode {
 }
 
 export function EmailForm(): ReactNode {
-  const [present, setPresent] = useState<string | null>(null);
+  const { email: present, connected } = useOwnAccount();
   const [email, setEmail] = useState('');
-  useEffect(() => {
-    // The form also works without the present address.
-    graph.query<{ readonly myEmail: string | null }>('{ myEmail }').then(
-      ({ myEmail }) => setPresent(myEmail),
-      () => undefined,
-    );
-  }, []);
-  const others = providerButtons('Confirm with', useConnected(), { does: 'change email', email });
+  const others = providerButtons('Confirm with', connected, { does: 'change email', email });
   return (
     <ProvenForm does="Send me a link" act={(proof) => changeEmail(email, proof)} others={others}>
       <p className="faint">
-        {present === null ? 'You have no confirmed address yet.' : `Your address is ${present}.`} With one, you can sign
-        in and reset your password.
+        {present === null ? 'You have no confirmed address yet.' : present && `Your address is ${present}.`} With an
+        address, you can sign in and reset your password.
       </p>
       <Field label="New address" type="email" autoComplete="email" value={email} onWrite={setEmail} />
     </ProvenForm>

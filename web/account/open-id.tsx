@@ -3,7 +3,6 @@ import { useEffect, useState, type ReactNode } from 'react';
 import { GraphError, sessionFields } from '#server/client/client.ts';
 import { graph, pageRoot } from '../connection/page-client.ts';
 import { providers } from '../connection/session.ts';
-import { Observable, useObservable } from '../parts/observable.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
 import { store, stored, tabStorage } from '../parts/stored.ts';
@@ -17,6 +16,7 @@ import {
   PRESENT_PASSWORD,
 } from './account-form.tsx';
 import { ATTEMPT_KEY, setArrival, type Arrival } from './arrival.ts';
+import { useOwnAccount } from './use-own-account.ts';
 
 const PROOF = '$provider: String, $password: String, $attempt: String, $answer: String';
 const WITH_PROOF = 'provider: $provider, password: $password, attempt: $attempt, answer: $answer';
@@ -56,32 +56,9 @@ export function providerButtons(
   return Object.fromEntries(usable.map((name) => [`${text} ${labelOf(name)}`, () => goToProvider(name, errand)]));
 }
 
-/** How often the reader has changed their providers on this page. */
-const changes = new Observable(0);
-
-/** The providers that sign the reader in. */
-export function useConnected(): readonly string[] {
-  const [connected, setConnected] = useState<readonly string[]>([]);
-  const [offered, changed] = [useObservable(providers), useObservable(changes)];
-  useEffect(() => {
-    if (offered.length === 0 || graph.session === null) return;
-    // Without the answer, the forms still take the password.
-    graph.query<{ readonly myOpenIdProviders: readonly string[] | null }>('{ myOpenIdProviders }').then(
-      ({ myOpenIdProviders }) => setConnected(myOpenIdProviders ?? []),
-      () => undefined,
-    );
-  }, [offered, changed]);
-  return connected;
-}
-
-function noteChange(text: string): void {
-  changes.set(changes.get() + 1);
-  done(text);
-}
-
 async function disconnect(provider: string, proof: object): Promise<void> {
   await graph.mutate(REMOVE, { provider, ...proof });
-  noteChange('Your account is no longer connected.');
+  done('Your account is no longer connected.');
 }
 
 /** The provider takes its code once, however often the dialog is rendered. */
@@ -106,7 +83,7 @@ async function redeem(answer: string): Promise<void> {
   if (errand?.does === 'connect') return goToProvider(errand.provider, { does: 'add' }, variables);
   try {
     await (errand?.does === 'add' ? graph.mutate(ADD, variables) : graph.signInWith(SIGN_IN, variables));
-    noteChange('Your account is connected.');
+    done('Your account is connected.');
   } catch (error) {
     const ticket = error instanceof GraphError ? error.errors[0]?.extensions['ticket'] : null;
     if (typeof ticket !== 'string') throw error;
@@ -115,7 +92,7 @@ async function redeem(answer: string): Promise<void> {
 }
 
 export function ProviderForms({ offered }: { readonly offered: readonly string[] }): ReactNode {
-  const connected = useConnected();
+  const { connected } = useOwnAccount();
   return offered.map((provider) => (
     <details key={provider} name="account">
       <summary>

@@ -6,25 +6,27 @@ import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { useActingPerson } from '../social/actions/acting-person.ts';
 import { usePerson } from '../social/people/use-person.ts';
-import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, confirmAfterLoad, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import { EmailForm } from './link-forms.tsx';
 import { ProviderForms } from './open-id.tsx';
 import { reloadPage } from '../parts/stored.ts';
+import { ErrorPanel, Problem } from '../parts/states.tsx';
+import { useAction } from '../parts/use-action.ts';
+import { useOwnAccount } from './use-own-account.ts';
 
 /** What a reader who has signed in can do with their account. */
 export function OwnAccount(): ReactNode {
   const offered = useObservable(providers);
   const me = useActingPerson();
   const name = usePerson(me)?.name ?? graph.session?.name;
-  const signOutEverywhere = async (): Promise<void> => {
-    const { errors } = await graph.ask({ query: 'mutation { signOutEverywhere }' });
-    if (errors === undefined) void graph.signOut();
-  };
+  const { error } = useOwnAccount();
+  const { isSending, problem, run } = useAction();
   return (
     <>
       <p className="faint">
         You are signed in as <bdi>{me === null ? 'somebody who was deleted' : name}</bdi>.
       </p>
+      <ErrorPanel error={error} />
       <details name="account">
         <summary>Change the password</summary>
         <PasswordForm />
@@ -44,12 +46,19 @@ export function OwnAccount(): ReactNode {
         <button type="button" className="button" onClick={() => void graph.signOut()}>
           Sign out
         </button>
-        <button type="button" className="button" onClick={() => void signOutEverywhere()}>
+        <button type="button" className="button" aria-disabled={isSending} onClick={() => run(signOutEverywhere)}>
           Sign out everywhere
         </button>
       </p>
+      <Problem text={problem} />
     </>
   );
+}
+
+async function signOutEverywhere(): Promise<void> {
+  await graph.mutate('mutation { signOutEverywhere }');
+  confirmAfterLoad('You are signed out everywhere.');
+  void graph.signOut();
 }
 
 function PasswordForm(): ReactNode {
@@ -57,6 +66,7 @@ function PasswordForm(): ReactNode {
   const [next, setNext] = useState('');
   const change = async (): Promise<void> => {
     await graph.changePassword(password, next);
+    confirmAfterLoad('Your password is changed. Other devices are signed out.');
     reloadPage();
   };
   return (

@@ -20,7 +20,7 @@ export function EditProfile({ id }: { readonly id: string }): ReactNode {
 }
 
 function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onSaved: () => void }): ReactNode {
-  const [person] = useState(props.person);
+  const { person } = props;
   const unsaved = useUnsaved(`profile ${person.id}`, {
     name: person.name,
     handle: person.handle,

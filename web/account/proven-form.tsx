@@ -1,10 +1,11 @@
-import { useEffect, useState, type ComponentProps, type ReactNode } from 'react';
+import { useState, type ComponentProps, type ReactNode } from 'react';
 import { withLinkAsProof } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { signsInByLink } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { useObservable } from '../parts/observable.ts';
 import { AccountForm, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { useOwnAccount } from './use-own-account.ts';
 
 interface ProvenFormProps extends Omit<ComponentProps<typeof AccountForm>, 'act'> {
   readonly act: (proof: { readonly password?: string }) => Promise<void>;
@@ -14,7 +15,8 @@ interface ProvenFormProps extends Omit<ComponentProps<typeof AccountForm>, 'act'
 export function ProvenForm({ act, children, ...form }: ProvenFormProps): ReactNode {
   const [password, setPassword] = useState('');
   const [isMailed, setIsMailed] = useState(false);
-  const usesLink = useProvesByLink();
+  const { email, hasPassword } = useOwnAccount();
+  const usesLink = useObservable(signsInByLink) && email !== null && hasPassword === false;
   const send = async (): Promise<void> => {
     setIsMailed((await withLinkAsProof(graph, () => act(usesLink ? {} : { password }))) === 'mailed');
     setPassword('');
@@ -39,19 +41,4 @@ export function ProvenForm({ act, children, ...form }: ProvenFormProps): ReactNo
       )}
     </AccountForm>
   );
-}
-
-function useProvesByLink(): boolean {
-  const [provesByLink, setProvesByLink] = useState(false);
-  const hasLinks = useObservable(signsInByLink);
-  useEffect(() => {
-    if (!hasLinks) return;
-    type Data = { readonly myEmail: string | null; readonly myAccountHasPassword: boolean | null };
-    // Without the answer, the form still takes the password.
-    graph.query<Data>('{ myEmail myAccountHasPassword }').then(
-      ({ myAccountHasPassword, myEmail }) => setProvesByLink(myEmail !== null && myAccountHasPassword === false),
-      () => undefined,
-    );
-  }, [hasLinks]);
-  return provesByLink;
 }
