@@ -71,8 +71,22 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
     await dialog.getByText('n4 was added as a voter.').waitFor();
     await expect.poll(members).toContain('n1 votes, n2 votes, n3 votes, n4 votes');
 
-    await dialog.getByRole('button', { name: 'Remove n4' }).click();
-    await dialog.getByRole('button', { name: 'Confirm removal of n4' }).click();
+    await page
+      .getByRole('listitem')
+      .filter({ hasText: /is leader, .*n4/ })
+      .first()
+      .waitFor();
+    // The leader has reported the new member, which is no election.
+    expect(await page.locator('.event-election').allTextContents()).not.toContainEqual(expect.stringContaining('n4'));
+    await page.locator('[data-figure=elected]').waitFor();
+
+    await dialog.getByRole('button', { name: 'Remove n4' }).dblclick();
+    const removal = page.getByRole('dialog', { name: 'Remove n4?' }).getByRole('button', { name: 'Remove the node' });
+    // The second click of a double click may also land on this button.
+    await removal.dispatchEvent('click', { detail: 2 });
+    expect(await members()).toContain('n4 votes');
+    expect(await axeViolations(page)).toEqual([]);
+    await removal.click();
     await dialog.getByText('n4 was removed').waitFor();
     await dialog.getByRole('list', { name: 'Members' }).and(focused).waitFor();
     await expect.poll(members).toMatch(/: n1 votes, n2 votes, n3 votes$/);

@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import { PanelRightClose } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useConnection } from '../connection/page-client.ts';
-import { EmptyPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { formatCount, formatDuration, formatRate } from '../parts/format.ts';
 import { useNow } from '../parts/time.tsx';
 import { ClusterHealth } from './cluster-health.tsx';
@@ -15,7 +15,7 @@ import { NodeTable } from './nodes/node-table.tsx';
 import { UsageTable } from './nodes/usage-table.tsx';
 import { useClusterDetails, type ClusterDetails } from './telemetry/cluster-details.ts';
 import { useNodeReadings, useTelemetry } from './telemetry/cluster-feed.ts';
-import { useEvents } from './events.ts';
+import { useEvents, type HappenedEvent } from './events.ts';
 import { isElection, WhatHappened } from './what-happened.tsx';
 import { quorumOf } from './telemetry/cluster-reading.ts';
 import '../styles/cluster.css';
@@ -34,7 +34,7 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
   const readings = useNodeReadings();
   const { kind } = useConnection();
   const { happened, traffic } = useEvents();
-  const details = useClusterDetails(LOG_ENTRIES_MAX);
+  const { details, error } = useClusterDetails(LOG_ENTRIES_MAX);
   return (
     <div className="cluster">
       <h1 className="unseen">Cluster</h1>
@@ -43,10 +43,11 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
       {readings.length === 0 && kind !== 'waiting' ? <Skeleton rows={8} kind="line" /> : null}
       {readings.length === 0 ? null : (
         <div className="cluster-body">
-          <ClusterStats electedAtMs={happened.find(({ event }) => isElection(event))?.atMs} />
+          <ClusterStats happened={happened} />
           <NodeRing readings={readings} selected={selected} traffic={traffic} isOnClusterPage />
           <NodeTable readings={readings} selected={selected} />
           <Takeover details={details} />
+          <ErrorPanel error={error} />
           {details === null ? null : <NodeLogs details={details} />}
           <CommitCharts />
           {details === null ? null : <UsageTable readings={readings} details={details} />}
@@ -90,7 +91,7 @@ function DatabaseLine(): ReactNode {
 export function ClusterPanel(): ReactNode {
   const readings = useNodeReadings();
   const { traffic } = useEvents();
-  const details = useClusterDetails(0);
+  const { details } = useClusterDetails(0);
   return (
     <div className="cluster cluster-narrow">
       <div className="cluster-bar">
@@ -122,13 +123,14 @@ export function ClusterPanel(): ReactNode {
   );
 }
 
-/** The main stats of the cluster. `electedAtMs`: when a leader was last elected, as far as the nodes remember. */
-export function ClusterStats({ electedAtMs }: { readonly electedAtMs?: number | undefined }): ReactNode {
+/** The main stats of the cluster. They tell when the leader was elected if `happened` still has that. */
+export function ClusterStats({ happened = [] }: { readonly happened?: readonly HappenedEvent[] }): ReactNode {
   const { cluster, leaderlessSinceMs } = useTelemetry();
   // Without a leader the state may not change, so the displayed duration needs a timer.
   const nowMs = useNow(leaderlessSinceMs !== null);
   if (cluster === null) return null;
   const { connected, voters } = quorumOf(cluster);
+  const electedAtMs = happened.find(({ event }) => isElection(event) && event.term === cluster.term)?.atMs;
   const none = leaderlessSinceMs === null ? '–' : `none, ${formatDuration(Math.max(nowMs - leaderlessSinceMs, 0))}`;
   return (
     <dl className="cluster-stats">

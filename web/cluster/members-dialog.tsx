@@ -1,7 +1,7 @@
-import { useId, useState, type FormEvent, type ReactNode } from 'react';
-import type { AnyVariables, TypedDocumentNode } from 'urql';
-import { failureOf } from '../connection/failure.ts';
-import { urqlClient, type SendingOptions } from '../connection/page-client.ts';
+import { useId, useRef, useState, type FormEvent, type ReactNode } from 'react';
+import type { TypedDocumentNode } from 'urql';
+import { GraphError } from '#server/client/client.ts';
+import { graph } from '../connection/page-client.ts';
 import { useMay } from '../connection/token.ts';
 import {
   AddNodeDocument,
@@ -9,7 +9,9 @@ import {
   RemoveNodeDocument,
   TransferLeadershipDocument,
 } from '../generated/later/graphql.ts';
+import { ActionForm } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
+import { useAction } from '../parts/use-action.ts';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import type { NodeReading } from './telemetry/cluster-reading.ts';
 
@@ -27,30 +29,28 @@ export function Members(props: { readonly readings: readonly NodeReading[] }): R
   );
 }
 
-type Act = (doing: string, act: () => Promise<Outcome>) => Promise<boolean>;
+/** Starts a change of members, unless one is under way. `doing` and `done` are shown while it runs and afterwards. */
+type Act = (texts: { readonly doing: string; readonly done: string }, act: () => Promise<void>) => void;
 
 function MembersDialog(props: { readonly readings: readonly NodeReading[]; readonly onClose: () => void }): ReactNode {
-  const [note, setNote] = useState<Outcome | null>(null);
-  const [isBusy, setIsBusy] = useState(false);
-  const act: Act = async (doing, begin) => {
-    if (isBusy) return false;
-    setIsBusy(true);
-    setNote({ isDone: true, text: doing });
-    const outcome = await begin();
-    setNote(outcome);
-    setIsBusy(false);
-    return outcome.isDone;
-  };
+  const { isSending, problem, run } = useAction();
+  const [note, setNote] = useState('');
+  const act: Act = ({ doing, done }, begin) =>
+    run(async () => {
+      setNote(doing);
+      await begin();
+      setNote(done);
+    });
   return (
     <Modal title="Nodes of the cluster" onClose={props.onClose}>
       <ul tabIndex={-1} className="members" aria-label="Members">
         {props.readings.map((reading) => (
-          <Member key={reading.node.id} reading={reading} isBusy={isBusy} onAct={act} />
+          <Member key={reading.node.id} reading={reading} isBusy={isSending} onAct={act} />
         ))}
       </ul>
-      <NewMemberForm isBusy={isBusy} onAct={act} />
-      <p role="status" className={note?.isDone === false ? 'members-note problem' : 'members-note faint'}>
-        {note?.text ?? ''}
+      <NewMemberForm isBusy={isSending} onAct={act} />
+      <p role="status" className={problem === null ? 'members-note faint' : 'members-note problem'}>
+        {problem ?? note}
       </p>
     </Modal>
   );
@@ -64,24 +64,35 @@ interface MemberProps {
 
 /** Unavailable buttons have `aria-disabled`, not `disabled`: a button that becomes `disabled` when it is pressed loses the focus. */
 function Member({ reading: { node, status }, isBusy, onAct }: MemberProps): ReactNode {
-  const [isSure, setIsSure] = useState(false);
+  const [isAsked, setIsAsked] = useState(false);
+  const row = useRef<HTMLLIElement>(null);
   const { id } = node;
   const promotion = node.voter
     ? {
         name: 'Make leader',
         isOff: isBusy || status !== 'follower',
         doing: `Making ${id} the leader`,
-        act: () => change(TransferLeadershipDocument, { to: id }, `${id} is the leader.`),
+        done: `${id} is the leader.`,
+        act: () => change(TransferLeadershipDocument, { to: id }),
       }
     : {
         name: 'Make voter',
         isOff: isBusy,
         doing: `Waiting for ${id} to catch up`,
-        act: () => change(PromoteNodeDocument, { id }, `${id} is a voter.`),
+        done: `${id} is a voter.`,
+        act: () => change(PromoteNodeDocument, { id }),
       };
-  const remove = () => change(RemoveNodeDocument, { id }, `${id} was removed. You can stop its process.`);
+  const remove = async (): Promise<void> => {
+    const list = row.current?.parentElement;
+    setIsAsked(false);
+    onAct({ doing: `Removing ${id}`, done: `${id} was removed. You can stop its process.` }, async () => {
+      await change(RemoveNodeDocument, { id });
+      // The row disappears, and the focus with it, so the list takes the focus.
+      list?.focus();
+    });
+  };
   return (
-    <li>
+    <li ref={row}>
       <span className="figure">{id}</span>
       <span className="faint grows">{memberWords(node.voter, status)}</span>
       <button
@@ -89,25 +100,26 @@ function Member({ reading: { node, status }, isBusy, onAct }: MemberProps): Reac
         className="button"
         aria-label={`${promotion.name}: ${id}`}
         aria-disabled={promotion.isOff}
-        onClick={() => promotion.isOff || void onAct(promotion.doing, promotion.act)}
+        onClick={() => promotion.isOff || onAct(promotion, promotion.act)}
       >
         {promotion.name}
       </button>
       <button
         type="button"
-        className={isSure ? 'button button-danger' : 'button'}
-        aria-label={isSure ? `Confirm removal of ${id}` : `Remove ${id}`}
+        className="button"
+        aria-label={`Remove ${id}`}
         aria-disabled={isBusy}
-        onBlur={() => setIsSure(false)}
-        onClick={({ currentTarget }) => {
-          const list = currentTarget.closest('ul');
-          // The row disappears, and the focus with it, so the list takes the focus.
-          if (isSure) void onAct(`Removing ${id}`, remove).then((isDone) => isDone && list?.focus());
-          setIsSure(!isSure);
-        }}
+        onClick={() => setIsAsked(!isBusy)}
       >
-        {isSure ? 'Confirm' : 'Remove'}
+        Remove
       </button>
+      {isAsked && (
+        <Modal title={`Remove ${id}?`} onClose={() => setIsAsked(false)}>
+          <ActionForm does="Remove the node" tone="danger" act={remove} onCancel={() => setIsAsked(false)}>
+            <p>It leaves the cluster for good. To take it out for a while, unplug it instead.</p>
+          </ActionForm>
+        </Modal>
+      )}
     </li>
   );
 }
@@ -124,13 +136,14 @@ function NewMemberForm({ isBusy, onAct }: Omit<MemberProps, 'reading'>): ReactNo
   const { fields, write } = useUnsaved('new node', NO_MEMBER);
   const [voter, setVoter] = useState(true);
   const hintId = useId();
-  const submit = async (event: FormEvent): Promise<void> => {
+  const submit = (event: FormEvent): void => {
     event.preventDefault();
     const done = `${fields.id} was added as a ${voter ? 'voter' : 'learner'}.`;
-    const add = () => change(AddNodeDocument, { ...fields, voter }, done);
     // For a voter this takes until the node has copied the log.
-    const isDone = await onAct(`Adding ${fields.id}; it is copying the log`, add);
-    if (isDone) write(NO_MEMBER);
+    onAct({ doing: `Adding ${fields.id}; it is copying the log`, done }, async () => {
+      await change(AddNodeDocument, { ...fields, voter });
+      write(NO_MEMBER);
+    });
   };
   const field = (name: 'id' | 'peerUrl' | 'publicUrl', label: string, example: string): ReactNode => (
     <label>
@@ -147,12 +160,7 @@ function NewMemberForm({ isBusy, onAct }: Omit<MemberProps, 'reading'>): ReactNo
     </label>
   );
   return (
-    <form
-      className="members-form"
-      aria-label="Add a node"
-      aria-describedby={hintId}
-      onSubmit={(event) => void submit(event)}
-    >
+    <form className="members-form" aria-label="Add a node" aria-describedby={hintId} onSubmit={submit}>
       <h3>Add a node</h3>
       <p id={hintId} className="faint">
         Start the node, with an empty data folder, before or after adding it.
@@ -171,22 +179,10 @@ function NewMemberForm({ isBusy, onAct }: Omit<MemberProps, 'reading'>): ReactNo
   );
 }
 
-/** The result of a change of members, as a sentence for the reader. */
-interface Outcome {
-  readonly isDone: boolean;
-  readonly text: string;
-}
-
 /** Adding waits until the new node has caught up, and removing a leader until another one leads. */
-const sending: SendingOptions = { timeoutMs: 45_000 };
+const TIMEOUT_MS = 45_000;
 
-async function change<Variables extends AnyVariables>(
-  document: TypedDocumentNode<unknown, Variables>,
-  variables: Variables,
-  done: string,
-): Promise<Outcome> {
-  const { error } = await urqlClient.mutation(document, variables, { sending });
-  if (error === undefined) return { isDone: true, text: done };
-  const { code, text } = failureOf(error);
-  return { isDone: false, text: `${text} (${code})` };
+async function change<Variables extends object>(query: TypedDocumentNode<unknown, Variables>, variables: Variables) {
+  const { errors: [error] = [] } = await graph.ask({ query, variables, timeoutMs: TIMEOUT_MS });
+  if (error) throw new GraphError([{ ...error, message: `${error.message} (${error.extensions.code})` }]);
 }

@@ -65,9 +65,9 @@ function TimeLine({ happened, onChoose }: TimeLineProps): ReactNode {
   );
 }
 
-/** Whether a leader was elected. */
+/** Whether a leader was elected. A leader also reports its role when the members change, or when it hands over. */
 export function isElection(event: ClusterEvent): boolean {
-  return event.__typename === 'RoleEvent' && event.role === 'LEADER';
+  return event.__typename === 'RoleEvent' && event.reason.startsWith('won the election');
 }
 
 /** The event as a short sentence. */

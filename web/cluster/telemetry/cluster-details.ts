@@ -1,24 +1,11 @@
-import { useEffect, useState } from 'react';
-import { graph, useConnection } from '../../connection/page-client.ts';
+import { useLive } from '#server/client/react.ts';
+import { graph } from '../../connection/page-client.ts';
 import { ClusterDetailsDocument, type ClusterDetailsSubscription } from '../../generated/later/graphql.ts';
 
 export type ClusterDetails = ClusterDetailsSubscription['cluster'];
 
 /** The last takeover, and the usage and the last `entries` of each node. Only pages that show the cluster ask for them. */
-export function useClusterDetails(entries: number): ClusterDetails | null {
-  const [details, setDetails] = useState<ClusterDetails | null>(null);
-  const { origin } = useConnection().endpoint;
-  useEffect(
-    () =>
-      graph.watch(
-        { query: ClusterDetailsDocument, variables: { entries } },
-        {
-          next: ({ data }) => setDetails((data as ClusterDetailsSubscription | null | undefined)?.cluster ?? null),
-          error: () => setDetails(null),
-          complete: () => undefined,
-        },
-      ),
-    [entries, origin],
-  );
-  return details;
+export function useClusterDetails(entries: number) {
+  const { data, error } = useLive(graph, ClusterDetailsDocument, { entries });
+  return { details: error === undefined ? (data?.cluster ?? null) : null, error };
 }
