@@ -100,9 +100,9 @@ describeWithService('the page of the bot', findChromium(), (chromium: ChromiumSe
       async () => (await deeds.getByText('Liked', { exact: true }).count()) === 0,
     );
 
-    // While the bot rests, the links do not move.
-    await acts.click();
-    await acts.and(page.locator('[aria-checked=false]')).waitFor();
+    // While the bot rests, the links do not move. It resumes at its last rate, also if somebody else has paused it.
+    await askForData(String(cluster.urls[0]), 'mutation { setBot(input: { rate: 0 }) { id } }');
+    await page.getByText('Paused. It resumes at 30 a second.').waitFor();
     await deeds.getByRole('link', { name: 'Posted' }).first().click();
     await page.waitForURL('**/s/**');
     await page.locator('h1').waitFor();

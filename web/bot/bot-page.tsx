@@ -1,18 +1,22 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import type { BotAction } from '../generated/later/graphql.ts';
+import { BotDocument, type BotAction } from '../generated/later/graphql.ts';
 import { formatCount, formatMs, formatShare } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
-import { BotSettings, useBot, type Bot } from './bot-settings.tsx';
+import { usePolled } from '../parts/use-polled.ts';
+import { BotSettings, type Bot } from './bot-settings.tsx';
 import '../styles/bot.css';
+
+/** The bot reports to its nodes once a second. */
+const READ_EVERY_MS = 1_000;
 
 /** The bot, which writes to the graph so that there is traffic without visitors: its settings and its results. */
 export function BotPage(): ReactNode {
-  const [{ data, error }, readAgain] = useBot();
+  const { data, error, readAgain } = usePolled(BotDocument, READ_EVERY_MS);
   return (
     <div className="page bot-page">
       <h1>Bot</h1>
-      {error === undefined ? null : <ErrorPanel error={error} onRetry={readAgain} />}
+      <ErrorPanel error={error} onRetry={readAgain} />
       {data === undefined && error === undefined ? <Skeleton rows={8} kind="line" /> : null}
       {data?.bot === null ? (
         <EmptyPanel>
@@ -21,7 +25,7 @@ export function BotPage(): ReactNode {
       ) : null}
       {data?.bot ? (
         <div className="bot-parts">
-          <BotSettings key={data.bot.id} settings={data.bot.settings} />
+          <BotSettings key={data.bot.id} settings={data.bot.settings} onApplied={readAgain} />
           <Outcome bot={data.bot} />
           <Latencies latencies={data.bot.latencies} />
           <LastActions deeds={data.bot.deeds} />

@@ -3,21 +3,25 @@ import { useMay } from '../connection/token.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
 import { formatShare } from '../parts/format.ts';
 import { OperatorNote } from '../parts/operator-note.tsx';
-import { BotDocument, SetBotDocument, type SetBotInput, type BotQuery } from '../generated/later/graphql.ts';
+import { SetBotDocument, type SetBotInput, type BotQuery } from '../generated/later/graphql.ts';
 import { urqlClient } from '../connection/page-client.ts';
-import { useSteadyQuery } from '../connection/steady-query.ts';
 import { showFailure } from '../parts/toasts.ts';
-import { tabStorage } from '../parts/stored.ts';
+import { browserStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.bot-rate';
-/** Rate at which a paused bot resumes if it was not paused in this tab. */
+/** Rate at which a paused bot resumes if this browser has not seen it run. */
 const RATE_USUAL = 5;
 
 /** What the reader has edited and not applied. It is still there after a visit to another page. */
 const edited = new Observable<Partial<BotDraft> | null>(null);
 
+interface BotSettingsProps {
+  readonly settings: Bot['settings'];
+  readonly onApplied: () => void;
+}
+
 /** The settings of the bot. Fields that the reader has not edited follow changes made elsewhere. */
-export function BotSettings({ settings }: { readonly settings: Bot['settings'] }): ReactNode {
+export function BotSettings({ settings, onApplied }: BotSettingsProps): ReactNode {
   const written = useObservable(edited);
   const [isBusy, setBusy] = useState(false);
   const problemId = useId();
@@ -30,14 +34,12 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
     event.preventDefault();
     if (!mayApply) return;
     setBusy(true);
-    if (await setBot(changes)) edited.set(null);
+    if (await setBot(changes, onApplied)) edited.set(null);
     setBusy(false);
   };
   const acts = settings.rate > 0;
-  const toggle = (): void => {
-    if (acts) tabStorage.setItem(STORAGE_KEY, `${settings.rate}`);
-    void setBot({ rate: acts ? 0 : Number(tabStorage.getItem(STORAGE_KEY) ?? RATE_USUAL) });
-  };
+  const resumedRate = useResumedRate(settings.rate, problem === null ? draft.rate : 0);
+  const toggle = (): void => void setBot({ rate: acts ? 0 : resumedRate }, onApplied);
   return (
     <section aria-labelledby="bot-settings">
       <h2 id="bot-settings">Settings</h2>
@@ -59,7 +61,7 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
           >
             <span className="switch-knob" />
           </button>
-          <span className="faint">{acts ? 'Running' : 'Paused'}</span>
+          <span className="faint">{acts ? 'Running' : `Paused. It resumes at ${resumedRate} a second.`}</span>
         </div>
         <Fields draft={draft} onChange={(change) => edited.set({ ...written, ...change })} />
         {problem === null ? null : (
@@ -79,6 +81,14 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
       </form>
     </section>
   );
+}
+
+/** The rate that the reader has entered, or else the last one at which the bot ran, however it was paused. */
+function useResumedRate(rate: number, entered: number): number {
+  useEffect(() => {
+    if (rate > 0) browserStorage.setItem(STORAGE_KEY, `${rate}`);
+  }, [rate]);
+  return entered || Number(browserStorage.getItem(STORAGE_KEY)) || RATE_USUAL;
 }
 
 function Fields({
@@ -183,25 +193,14 @@ export function problemOf({ rate, seed, mix }: BotDraft): string | null {
 
 export type Bot = NonNullable<BotQuery['bot']>;
 
-/** The bot reports to its nodes once a second. */
-const READ_EVERY_MS = 1_000;
-
-export function useBot() {
-  const [result, readAgain] = useSteadyQuery({ query: BotDocument, requestPolicy: 'network-only' });
-  useEffect(() => {
-    const timer = setInterval(() => {
-      if (document.visibilityState === 'visible') readAgain();
-    }, READ_EVERY_MS);
-    return () => clearInterval(timer);
-  }, [readAgain]);
-  return [result, readAgain] as const;
-}
-
 /** Resolves to whether the settings were applied. */
-async function setBot(input: SetBotInput): Promise<boolean> {
+async function setBot(input: SetBotInput, onApplied: () => void): Promise<boolean> {
   const { data, error } = await urqlClient.mutation(SetBotDocument, { input });
-  if (error === undefined && data?.setBot) return true;
-  const retry = (): void => void setBot(input);
+  if (error === undefined && data?.setBot) {
+    onApplied();
+    return true;
+  }
+  const retry = (): void => void setBot(input, onApplied);
   showFailure('Settings not applied.', { error, otherwise: 'No bot is running.', retry });
   return false;
 }
