@@ -100,7 +100,7 @@ describeWithService('the layout of an app', findChromium(), (chromium: ChromiumS
       }
     });
 
-    it('shows the failures of jobs first, and their keys and schedules under these names', async () => {
+    it('shows the failures of jobs first, and the values by which they are filtered and edited', async () => {
       const page = await open('/data/Job');
       await expectOnScreen(page.getByRole('cell', { name: '12', exact: true }));
       await expectOnScreen(page.getByText('no mail'));
@@ -108,8 +108,17 @@ describeWithService('the layout of an app', findChromium(), (chromium: ChromiumS
       await page.getByText('0 7 * * 1').waitFor();
       const headings = await page.getByRole('columnheader').allInnerTexts();
       const under = (name: string) => page.locator(`tbody td:nth-child(${headings.indexOf(name) + 1})`).allInnerTexts();
-      expect((await under('key')).toSorted()).toEqual(['week 7', '–']);
-      expect((await under('schedule')).toSorted()).toEqual(['0 7 * * 1', '–']);
+      expect((await under('schedule')).toSorted()).toEqual(['#digest week 7', 'digest']);
+      expect((await under('times')).toSorted()).toEqual(['0 7 * * 1', '–']);
+      await click(page, 'Filter');
+      await page.getByLabel('Field').selectOption('schedule');
+      await page.getByLabel('Condition').selectOption('is');
+      await page.getByLabel('Value').fill('#digest week 7');
+      await click(page, 'Add');
+      await expect.poll(() => under('schedule')).toEqual(['#digest week 7']);
+      await page.getByRole('rowheader').getByRole('link').click();
+      await click(page, 'Edit');
+      expect(await page.getByRole('textbox', { name: 'schedule' }).inputValue()).toBe('#digest week 7');
     });
 
     it('shows whose entity a row is, keeps names whole, and folds long JSON', async () => {
@@ -151,7 +160,7 @@ describeWithService('the layout of an app', findChromium(), (chromium: ChromiumS
       const lines = page.locator('.graphiql-query-editor .view-line');
       await page.getByRole('tab', { name: 'Write' }).click({ timeout });
       await lines.getByText('createPerson').waitFor();
-      for (const text of ['commit.', 'idempotencyKey', 'person-1']) await expectOnScreen(lines.getByText(text));
+      for (const text of ['commit.', 'idempotencyKey', 'key-']) await expectOnScreen(lines.getByText(text));
       await page.getByRole('button', { name: 'Show Documentation Explorer' }).click();
       const docs = page.getByRole('region', { name: 'Documentation Explorer' });
       const links = docs.getByRole('link');

@@ -86,6 +86,12 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     for (const name of ['Failed jobs', 'Function log'])
       await page.getByRole('region', { name }).getByText('no address').first().waitFor();
     await checkEveryLook(page);
+    await click(page, 'borrow');
+    await page.getByText('If the function needs one, view as a person').waitFor();
+    await click(page, 'Run');
+    await page.getByLabel('days').fill('3');
+    await expect.poll(() => page.getByText('This is needed.').count()).toBe(1);
+    await click(page, 'Close');
 
     await open(/^Loan/);
     await search('saw');

@@ -9,6 +9,7 @@ import { describeWithService } from '#tests/support/services/services.ts';
 import {
   axeViolations,
   findChromium,
+  holdOperation,
   openPage,
   pressSequence,
   sidewaysOverflow,
@@ -136,9 +137,11 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
     const create = form.getByRole('button', { name: 'Create' });
     await create.click();
     await form.getByText('From 2 to 60 characters, not 1.').waitFor();
+    await form.getByText('This is needed.').waitFor();
     await form.getByLabel('name').fill('Saw');
     await form.getByRole('combobox', { name: 'owner' }).fill('ad');
     await form.getByRole('option', { name: /Ada/ }).click();
+    await expect.poll(() => form.locator('.problem').count()).toBe(0);
     expect(await axeViolations(page)).toEqual([]);
     await create.click();
     await form.getByText('another Tool already has the code "t1"').waitFor();
@@ -166,10 +169,53 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
     await page.getByRole('button', { name: 'Remove Bob from fans' }).click();
     await page.getByText('None yet.').waitFor();
 
-    await page.getByRole('button', { name: 'Delete' }).click();
+    await page.getByRole('button', { name: 'Delete' }).dblclick();
     await form.getByRole('button', { name: 'Delete' }).click();
     await page.waitForURL('**/data/Tool');
     expect(await ask()).toBeNull();
+    expect(troubles).toEqual([]);
+    await close();
+  });
+
+  it('an open entity and its form follow the changes of another client', { timeout: boundMs }, async () => {
+    const { page, troubles, close } = await openPage(served.browser);
+    const change = async (operation: object): Promise<string | undefined> =>
+      (await askForData<{ batch: { ids: string[] } }>(urlOf(served), add, { operations: [operation] })).batch.ids[0];
+    const id = await change({ createTool: { code: 'axe', name: 'Axe', kind: 'GARDEN', owner: ada } });
+    await page.goto(`${urlOf(served)}/data/Tool/${id}`);
+    await page.getByRole('link', { name: 'fans 0' }).waitFor();
+    await change({ updateTool: { id, name: 'Hatchet', fans: { connect: [{ id: ada, reason: 'splits' }] } } });
+    await page.getByRole('heading', { name: 'Hatchet', level: 1 }).waitFor();
+    await page.getByRole('link', { name: 'fans 1' }).waitFor();
+    await page.getByRole('row', { name: /Ada splits/ }).waitFor();
+
+    await page.getByRole('button', { name: 'Edit' }).click();
+    const form = page.getByRole('dialog');
+    await form.getByLabel('stars').fill('4');
+    await change({ updateTool: { id, name: 'Cleaver' } });
+    await expect.poll(() => form.getByLabel('name').inputValue()).toBe('Cleaver');
+    expect(await form.getByText('changed elsewhere').count()).toBe(0);
+    await change({ updateTool: { id, stars: 1 } });
+    await form.getByText('changed elsewhere').waitFor();
+    await form.getByRole('button', { name: 'Save' }).click();
+    await form.waitFor({ state: 'detached' });
+    const saved = await askForData(urlOf(served), '{ tool(code: "axe") { name stars } }');
+    expect(saved).toEqual({ tool: { name: 'Cleaver', stars: 4 } });
+
+    // A refusal is also shown if its form has been closed.
+    const { held, release } = await holdOperation(page, 'ChangeEntities', 'request');
+    await page.getByRole('button', { name: 'Edit' }).click();
+    await form.getByLabel('code').fill('t1');
+    await form.getByRole('button', { name: 'Save' }).click();
+    await held;
+    await form.getByRole('button', { name: 'Cancel' }).click();
+    release();
+    await page.getByText('another Tool already has the code "t1"').waitFor();
+
+    await change({ deleteTool: { id } });
+    await page.getByRole('heading', { name: 'Tool not found' }).waitFor();
+    await page.goto(`${urlOf(served)}/data/Tool/nonsense`);
+    await page.getByRole('heading', { name: 'Tool not found' }).waitFor();
     expect(troubles).toEqual([]);
     await close();
   });

@@ -1,13 +1,13 @@
 import { Link } from '@tanstack/react-router';
 import { X } from 'lucide-react';
-import { useEffect, useMemo, useState, type FormEvent, type ReactNode } from 'react';
+import { useMemo, useState, type ReactNode } from 'react';
 import { useLiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
-import { FormEnd } from '../parts/form-parts.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
 import { formatKnown } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
+import { useAction } from '../parts/use-action.ts';
 import { Description } from './description.tsx';
 import { associatedDocument, type Entity } from './entity-documents.ts';
 import { useOperation } from './entity-dialog.tsx';
@@ -15,9 +15,9 @@ import { associationInput, referencesIn, type Written } from './entity-input.ts'
 import { EntityTable, ListEnd } from './entity-table.tsx';
 import { labelOf, writeReference, type Association, type EntityType, type Labelled } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
-import { AssociationField } from './form-fields.tsx';
+import { CheckedForm, FormFields } from './form-fields.tsx';
 import { NewEntity } from './new-entity.tsx';
-import type { Rights } from './own-rights.ts';
+import type { Rights } from './use-entity.ts';
 
 interface ListsProps extends EntityProps {
   /** The field of the list that is shown; undefined: the first one. */
@@ -65,8 +65,6 @@ export interface EntityProps {
   readonly types: readonly EntityType[];
   readonly entity: Entity;
   readonly rights: Rights;
-  /** Reads the entity again, with the counts of its lists. */
-  readonly readAgain: () => void;
 }
 
 interface ListProps extends EntityProps {
@@ -75,7 +73,7 @@ interface ListProps extends EntityProps {
 
 /** The entities to which an association leads. */
 export function AssociationList(props: ListProps): ReactNode {
-  const { type, types, entity, rights, association, readAgain } = props;
+  const { type, types, entity, rights, association } = props;
   const { field, to, properties } = association;
   const query = useMemo(() => associatedDocument(type, association, types), [type, association, types]);
   const [target = null, other = null] = types.filter((each) => to.includes(each.type));
@@ -83,8 +81,6 @@ export function AssociationList(props: ListProps): ReactNode {
   const back = only?.associations.find((each) => each.type === association.inverse) ?? null;
   const mayRemove = rights.remove.includes(field) && back?.isRequired !== true;
   const list = useLiveList(graph, query, { id: entity.id, first: 20 }, { list: (data) => data.entity?.list });
-  // The count above the list follows it.
-  useEffect(() => list.data && readAgain(), [list.data, list.edges.length, readAgain]);
   const removal = (listed: Labelled | null): ReactNode =>
     mayRemove && listed && <Removal {...{ type, entity, association, listed }} />;
   return (
@@ -119,19 +115,15 @@ interface RemovalProps extends Pick<ListProps, 'type' | 'entity' | 'association'
 
 /** Removes an entity from the list. The entity itself stays. */
 function Removal({ type, entity, association, listed }: RemovalProps): ReactNode {
-  const { isSending, problem, change } = useOperation();
-  const remove = async (): Promise<void> => {
-    if (isSending) return;
-    const operation = { [type.update]: { id: entity.id, [association.input]: { disconnect: [listed.id] } } };
-    await change(operation, `${labelOf(listed)} removed`);
-  };
+  const [change, { problem, run }] = [useOperation(), useAction()];
+  const operation = { [type.update]: { id: entity.id, [association.input]: { disconnect: [listed.id] } } };
   return (
     <>
       <IconButton
         icon={X}
         size={14}
         label={`Remove ${labelOf(listed)} from ${association.field}`}
-        onClick={() => void remove()}
+        onClick={() => run(() => change(operation, `${labelOf(listed)} removed`))}
       />
       <Problem text={problem} />
     </>
@@ -163,43 +155,33 @@ function Additions({ type, types, entity, rights, association, only, back }: Add
       ) : null}
       {isOpen ? (
         <Modal title={`Add to ${association.field}`} isWrittenIn onClose={close}>
-          <AdditionForm {...{ type, types, entity, association }} onDone={close} onCancel={close} />
+          <AdditionForm {...{ type, types, entity, association }} onClose={close} />
         </Modal>
       ) : null}
     </div>
   );
 }
 
-interface AdditionFormProps extends Omit<ListProps, 'rights' | 'readAgain'> {
-  readonly onDone: () => void;
-  readonly onCancel: () => void;
+interface AdditionFormProps extends Omit<ListProps, 'rights'> {
+  readonly onClose: () => void;
 }
 
-function AdditionForm({ type, types, entity, association, onDone, onCancel }: AdditionFormProps): ReactNode {
+function AdditionForm({ type, types, entity, association, onClose }: AdditionFormProps): ReactNode {
   const { field } = association;
   const [fields, setFields] = useState<Written>({});
-  const [problems, setProblems] = useState<Written>({});
-  const { isSending, problem, change } = useOperation();
-  const add = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if (isSending) return;
-    const ends = referencesIn(fields[field] ?? '').map((id) => associationInput(association, id, fields));
-    const found: Written = Object.assign({}, ...ends.map((end) => end.problems));
-    const wrong = ends.length === 0 ? { [field]: 'Choose at least one.' } : found;
-    setProblems(wrong);
-    if (Object.keys(wrong).length > 0) return;
+  const change = useOperation();
+  const ends = referencesIn(fields[field] ?? '').map((id) => associationInput(association, id, fields));
+  const problems: Written =
+    ends.length === 0 ? { [field]: 'Choose at least one.' } : Object.assign({}, ...ends.map((end) => end.problems));
+  const add = async (): Promise<void> => {
     const connect = ends.map(({ value }) => value);
-    const operation = { [type.update]: { id: entity.id, [association.input]: { connect } } };
-    if ('data' in (await change(operation, `Added to ${field}`))) onDone();
+    await change({ [type.update]: { id: entity.id, [association.input]: { connect } } }, `Added to ${field}`);
+    onClose();
   };
+  const common = { types, fields, onWrite: (written: Written) => setFields({ ...fields, ...written }) };
   return (
-    <form className="edit entity-form" onSubmit={(event) => void add(event)} noValidate>
-      <AssociationField
-        {...{ types, fields, problems }}
-        association={{ ...association, isRequired: true }}
-        onWrite={(written) => setFields({ ...fields, ...written })}
-      />
-      <FormEnd problem={problem} isSending={isSending} does="Add" onCancel={onCancel} />
-    </form>
+    <CheckedForm does="Add" problems={problems} act={add} onCancel={onClose}>
+      {(shown) => <FormFields {...common} problems={shown} of={[{ ...association, isRequired: true }]} />}
+    </CheckedForm>
   );
 }

@@ -120,7 +120,10 @@ export function associatedDocument(
 export function mutationDocument(
   { name, arguments: all, returns }: Mutation,
   types: readonly EntityType[],
-): TypedDocumentNode<{ readonly result: Labelled | readonly Labelled[] | boolean | null }> {
+): TypedDocumentNode<
+  { readonly result: Labelled | readonly Labelled[] | boolean | null },
+  Readonly<Record<string, unknown>>
+> {
   const listed = (texts: readonly string[]): string => (texts.length === 0 ? '' : `(${texts.join(', ')})`);
   const variables = listed(all.map(({ property, type }) => `$${property.name}: ${type}`));
   const given = listed(all.map(({ property }) => `${property.name}: $${property.name}`));

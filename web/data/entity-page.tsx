@@ -1,22 +1,20 @@
 import { Link, useNavigate } from '@tanstack/react-router';
-import { useMemo, useState, type ReactNode } from 'react';
-import { isNoId } from '../connection/failure.ts';
-import { useSteadyQuery } from '../connection/steady-query.ts';
+import { useState, type ReactNode } from 'react';
 import { formatCount } from '../parts/format.ts';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Pending } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
 import { AccountSection } from './account/account-section.tsx';
 import { AskWhy } from './app/ask-why.tsx';
 import { useApp } from './app/use-app.ts';
 import { AssociationLists, type EntityProps } from './association-lists.tsx';
 import { Deletion } from './deletion.tsx';
-import { entityDocument, type Entity } from './entity-documents.ts';
+import type { Entity } from './entity-documents.ts';
 import { EntityDialog } from './entity-dialog.tsx';
 import { edgeValuesOf, labelOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
-import { useRights, type Rights } from './own-rights.ts';
 import { OfType } from './of-type.tsx';
 import { shownProperties } from './shown-fields.ts';
+import { useEntity, type Rights } from './use-entity.ts';
 import '../styles/data.css';
 
 export interface EntityPageProps {
@@ -39,15 +37,12 @@ function KnownEntity(
   props: Omit<EntityPageProps, 'type'> & { readonly type: EntityType; readonly types: readonly EntityType[] },
 ) {
   const { type, types, id, list } = props;
-  const query = useMemo(() => entityDocument(type, types), [type, types]);
-  const [result, readAgain] = useSteadyQuery({ query, variables: { id }, requestPolicy: 'cache-and-network' });
-  const rights = useRights(id);
-  const entity = result.data?.entity ?? null;
-  useTitle(entity === null ? null : labelOf(entity));
-  if (entity === null) {
-    const { error, fetching, stale } = result;
-    if (error !== undefined && !isNoId(error)) return <ErrorPanel error={error} onRetry={readAgain} />;
-    if (error === undefined && (fetching || stale)) return <Skeleton rows={8} kind="line" />;
+  const { entity, rights, error } = useEntity(type, types, id);
+  useTitle(entity ? labelOf(entity) : null);
+  if (!entity) {
+    // The URL may contain an invalid id.
+    const isMissing = error === undefined ? entity === null : error.extensions.code === 'BAD_INPUT';
+    if (!isMissing) return <Pending rows={8} error={error} />;
     return (
       <EmptyPanel>
         <h1>{type.type} not found</h1>
@@ -64,13 +59,13 @@ function KnownEntity(
         <h1>
           <bdi>{labelOf(entity)}</bdi>
         </h1>
-        <Acts {...{ type, types, entity, rights, readAgain }} />
+        <Acts {...{ type, types, entity, rights }} />
       </header>
       {/* Some fields may have failed, for example those from before a change of the schema. */}
-      {result.error === undefined ? null : <ErrorPanel error={result.error} onRetry={readAgain} />}
+      <ErrorPanel error={error} />
       <Fields type={type} entity={entity} rights={rights} />
-      <AccountSection entity={entity} onChange={readAgain} />
-      <AssociationLists {...{ type, types, entity, rights, list, readAgain }} />
+      <AccountSection entity={entity} />
+      <AssociationLists {...{ type, types, entity, rights, list }} />
     </>
   );
 }
@@ -91,14 +86,18 @@ function Fields(props: { readonly type: EntityType; readonly entity: Entity; rea
       {type.associations
         .filter(({ isList }) => !isList)
         .map((association) => row(association.field, association.description, <Single {...{ entity, association }} />))}
-      {shownProperties(type, jobType).map(({ property, ...shown }) =>
+      {shownProperties(type, jobType).map(({ property, isProblem }) =>
         row(
-          shown.heading,
-          shown.description,
+          property.name,
+          property.description,
           rights.unreadable.includes(property.name) ? (
             <span className="faint">You may not read this.</span>
           ) : (
-            <FieldValue {...shown} property={{ ...property, isGuarded: false }} value={shown.valueIn(entity)} />
+            <FieldValue
+              isProblem={isProblem}
+              property={{ ...property, isGuarded: false }}
+              value={entity[property.name]}
+            />
           ),
         ),
       )}
@@ -131,7 +130,7 @@ function Single(props: { readonly entity: Entity; readonly association: Associat
 }
 
 /** The buttons for what the reader may do with the entity. */
-function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNode {
+function Acts({ type, types, entity, rights }: EntityProps): ReactNode {
   const [open, setOpen] = useState<'form' | 'deletion' | null>(null);
   const singles = type.associations.filter(({ isList }) => !isList).map(({ field }) => field);
   const close = (): void => setOpen(null);
@@ -157,11 +156,7 @@ function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNod
           types={types}
           entity={entity}
           closed={[...rights.unreadable, ...singles.filter((field) => !rights.add.includes(field))]}
-          onConflict={readAgain}
-          onDone={() => {
-            close();
-            readAgain();
-          }}
+          onDone={close}
           onClose={close}
         />
       ) : null}

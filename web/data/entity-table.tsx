@@ -1,6 +1,5 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { CombinedError } from 'urql';
 import { useLive, type LiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
 import { formatKnown } from '../parts/format.ts';
@@ -15,7 +14,6 @@ import { shownProperties } from './shown-fields.ts';
 
 /** A column of a table of entities. */
 interface Column {
-  readonly heading: string;
   readonly description: string | null;
   /** The field that it shows, by which the table may be sorted. */
   readonly field: string;
@@ -34,18 +32,16 @@ function useColumns(type: EntityType, known: string | undefined): readonly Colum
     ...type.associations
       .filter(({ field, isList }) => !isList && field !== known)
       .map(({ field, description }) => ({
-        heading: field,
         description,
         field,
         cell: (entity: Entity) => <EntityLink entity={(entity[field] as Labelled | null | undefined) ?? null} />,
       })),
-    ...shownProperties({ type: type.type, properties }, useApp().jobType).map((shown) => ({
-      ...shown,
-      field: shown.property.name,
-      cell: (entity: Entity) => <FieldValue {...shown} value={shown.valueIn(entity)} />,
+    ...shownProperties({ type: type.type, properties }, useApp().jobType).map(({ property, isProblem }) => ({
+      description: property.description,
+      field: property.name,
+      cell: (entity: Entity) => <FieldValue {...{ property, isProblem }} value={entity[property.name]} />,
     })),
     ...['createdAt', 'updatedAt'].map((field) => ({
-      heading: field,
       description: null,
       field,
       cell: (entity: Entity) => <FieldValue property={time} value={entity[field]} />,
@@ -73,7 +69,7 @@ interface EntityTableProps {
 export function EntityTable({ type, known, sort, onSort, rows, added = [], control }: EntityTableProps): ReactNode {
   const label = labelOfType(type)?.name ?? type.singular;
   const sorted = new Set(onSort === undefined ? [] : indexedOf(type).map(({ name }) => name));
-  const head = ({ heading, description, field: name }: Omit<Column, 'cell'>, before?: ReactNode): ReactNode => {
+  const head = ({ description, field: name }: Omit<Column, 'cell'>, before?: ReactNode): ReactNode => {
     const order = sort === name ? 'ascending' : sort === `-${name}` ? 'descending' : undefined;
     const Arrow = order === 'descending' ? ArrowDown : ArrowUp;
     return (
@@ -81,11 +77,11 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
         {before}
         {sorted.has(name) ? (
           <button type="button" className="sort" onClick={() => onSort?.(nextSort(name, sort))}>
-            {heading}
+            {name}
             {order === undefined ? null : <Arrow size={12} aria-hidden />}
           </button>
         ) : (
-          heading
+          name
         )}
       </th>
     );
@@ -96,10 +92,7 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
       <table className="entities">
         <thead>
           <tr>
-            {head(
-              { heading: label, description: labelOfType(type)?.description ?? null, field: label },
-              control?.(null),
-            )}
+            {head({ description: labelOfType(type)?.description ?? null, field: label }, control?.(null))}
             {added.map(([name]) => (
               <th key={name} scope="col">
                 {name}
@@ -135,7 +128,7 @@ export function EntityTable({ type, known, sort, onSort, rows, added = [], contr
 /** What follows the rows of a live list: why there are none, or a button for more. */
 export function ListEnd({ list, empty }: { readonly list: LiveList<unknown, Row>; readonly empty: string }): ReactNode {
   const { edges, error, hasMore, isLoading, loadMore } = list;
-  if (error) return <ErrorPanel error={new CombinedError({ graphQLErrors: [error] })} onRetry={loadMore} />;
+  if (error) return <ErrorPanel error={error} onRetry={loadMore} />;
   if (hasMore)
     return (
       <p className="paged-more">
@@ -153,6 +146,10 @@ export function Total({
   type,
   ...variables
 }: { readonly type: EntityType } & Pick<ListVariables, 'text' | 'where'>): ReactNode {
-  const { data } = useLive(graph, countDocument(type, variables.text !== undefined), variables);
-  return <span className="figure faint">{formatKnown(data?.list?.count)}</span>;
+  const { data, error } = useLive(graph, countDocument(type, variables.text !== undefined), variables);
+  return (
+    <span className="figure faint" title={error?.message}>
+      {formatKnown(error ? null : data?.list?.count)}
+    </span>
+  );
 }

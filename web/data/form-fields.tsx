@@ -1,10 +1,42 @@
-import { useId, type ReactNode } from 'react';
+import { useId, useState, type FormEvent, type ReactNode } from 'react';
+import { FormEnd } from '../parts/form-parts.tsx';
+import { useAction } from '../parts/use-action.ts';
 import { withCode } from './description.tsx';
 import { EntityPicker } from './entity-picker.tsx';
 import { propertyField, type Written } from './entity-input.ts';
 import { readReference, type Association, type EntityType, type Property } from './entity-types.ts';
 import { FieldInput } from './field-input.tsx';
 import { constraintText } from './field-values.ts';
+
+interface CheckedFormProps {
+  /** The text of the button that sends the form. */
+  readonly does: string;
+  /** What is wrong with the fields as they are now. */
+  readonly problems: Written;
+  /** Rejects with what the form shows as its problem. */
+  readonly act: () => Promise<unknown>;
+  readonly onCancel: () => void;
+  readonly children: (problems: Written) => ReactNode;
+}
+
+/** A form that is sent only if its fields are right. After a failed check, each field shows its problem until it is mended. */
+export function CheckedForm({ act, children, problems, ...end }: CheckedFormProps): ReactNode {
+  const { run, setProblem, ...state } = useAction();
+  const [hasFailed, setHasFailed] = useState(false);
+  const send = (event: FormEvent): void => {
+    event.preventDefault();
+    const [form, isWrong] = [event.currentTarget, Object.keys(problems).length > 0];
+    setHasFailed(isWrong);
+    if (!isWrong) return run(act);
+    requestAnimationFrame(() => form.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus());
+  };
+  return (
+    <form className="edit entity-form" onSubmit={send} onChange={() => setProblem(null)} noValidate>
+      {children(hasFailed ? problems : {})}
+      <FormEnd {...state} {...end} />
+    </form>
+  );
+}
 
 interface FormFieldProps {
   readonly types: readonly EntityType[];
@@ -13,8 +45,22 @@ interface FormFieldProps {
   readonly onWrite: (written: Written) => void;
 }
 
+/** A field for each of some properties and associations. Computed properties have none. */
+export function FormFields({
+  of,
+  ...common
+}: FormFieldProps & { readonly of: readonly (Property | Association)[] }): ReactNode {
+  return of.map((each) =>
+    'to' in each ? (
+      <AssociationField key={each.input} {...common} association={each} />
+    ) : (
+      !each.isComputed && <PropertyField key={each.input} {...common} property={each} name={each.name} />
+    ),
+  );
+}
+
 /** A property in a form: its name, what it is, its constraint, and what is wrong with the value. */
-export function PropertyField(
+function PropertyField(
   props: Pick<FormFieldProps, 'fields' | 'problems' | 'onWrite'> & {
     readonly property: Property;
     /** The name of the field in the form. */
@@ -47,7 +93,7 @@ export function PropertyField(
 }
 
 /** An association in a form: the entity at its other end, or several for a list, and the properties of the association. */
-export function AssociationField({
+function AssociationField({
   association,
   types,
   fields,

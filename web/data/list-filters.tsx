@@ -70,14 +70,14 @@ function ConditionForm(props: {
   const field = fields.find((each) => each.name === name);
   const [wanted, setWanted] = useState<string | null>(null);
   const [written, setWritten] = useState('');
-  const [problem, setProblem] = useState<string | null>(null);
+  const [isChecked, setIsChecked] = useState(false);
   if (field === undefined) return null;
   const operator = field.operators.find((each) => each === wanted) ?? field.operators[0] ?? 'eq';
+  const problem = problemOf(field, operator, written);
   const add = (event: FormEvent): void => {
     event.preventDefault();
-    const read = problemOf(field, operator, written);
-    setProblem(read);
-    if (read === null) props.onAdd([name, operator, isComplete(operator) ? '' : written]);
+    setIsChecked(true);
+    if (problem === null) props.onAdd([name, operator, isComplete(operator) ? '' : written]);
   };
   return (
     <form className="tools filter-form" onSubmit={add} noValidate>
@@ -88,6 +88,7 @@ function ConditionForm(props: {
         onChange={(event) => {
           setName(event.target.value);
           setWritten('');
+          setIsChecked(false);
         }}
       >
         {fields.map((each) => (
@@ -110,7 +111,7 @@ function ConditionForm(props: {
       <button type="button" className="button" onClick={props.onCancel}>
         Cancel
       </button>
-      <Problem text={problem} />
+      <Problem text={isChecked ? problem : null} />
     </form>
   );
 }

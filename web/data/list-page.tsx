@@ -6,6 +6,7 @@ import { useLive, useLiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
 import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
+import { ErrorPanel } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
 import { urlOfOperation } from '../playground/operation-url.ts';
 import { countOf } from '../parts/format.ts';
@@ -56,7 +57,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
   // The count of the node knows only what the words find.
   const isCounted = !isScan && without(exact.rows, found).length === 0;
   const selection = useSelection(type, rows);
-  const added = useAccountColumn(type, rows);
+  const accounts = useAccountColumn(type, rows);
   const openQuery = async (): Promise<void> => {
     const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };
     await navigate({ to: '/playground', search: await urlOfOperation(content) });
@@ -82,12 +83,13 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         />
         {selection.deletion}
       </div>
+      <ErrorPanel error={exact.error ?? accounts.error} />
       <EntityTable
         type={type}
         sort={isSearch ? undefined : sort}
         {...(isSearch ? {} : { onSort: (next: string | undefined) => show({ sort: next }) })}
         rows={rows}
-        added={added}
+        added={accounts.column}
         control={mayWrite ? selection.checkbox : undefined}
       />
       {isScan && list.hasMore ? (
@@ -130,7 +132,7 @@ function useExactRows(type: EntityType, types: readonly EntityType[], { q = '', 
   const query = useMemo(() => listDocument(type, types, false), [type, types]);
   const variables = { where: whereOf(type, where, '', ids), first: ids.length, after: null };
   const { data, error } = useLive(graph, ids.length === 0 ? null : query, variables);
-  return { rows: data?.list?.edges ?? [], isLoading: isSearching || (ids.length > 0 && !data && !error) };
+  return { rows: data?.list?.edges ?? [], error, isLoading: isSearching || (ids.length > 0 && !data && !error) };
 }
 
 function without(rows: readonly Row[], others: readonly Row[]): readonly Row[] {
@@ -198,14 +200,14 @@ function useAccountColumn({ type }: EntityType, rows: readonly Row[]) {
   const isShown = [useSeesAccounts(), useApp().subject?.type === type].every(Boolean);
   const people = rows.slice(-IDS_MAX).flatMap(({ node }) => node?.id ?? []);
   const query = isShown ? 'query ($people: [ID!]!) { roles: rolesOfAccounts(people: $people) }' : null;
-  const { data } = useLive<{ readonly roles: readonly ('write' | 'operate' | null)[] | null }>(graph, query, {
+  const { data, error } = useLive<{ readonly roles: readonly ('write' | 'operate' | null)[] | null }>(graph, query, {
     people,
   });
   const cell = ({ node }: Row): ReactNode => {
     const role = data?.roles?.[people.indexOf(node?.id ?? '')];
     return role === null ? <span className="faint">no</span> : role && { write: 'yes', operate: 'operator' }[role];
   };
-  return isShown ? [['account', cell] as const] : [];
+  return { column: isShown ? [['account', cell] as const] : [], error };
 }
 
 function SearchBox(props: { readonly text: string; readonly onSearch: (text: string) => void }): ReactNode {

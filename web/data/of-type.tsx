@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, Pending } from '../parts/states.tsx';
 import type { EntityType } from './entity-types.ts';
 import { useEntityTypes } from './use-entity-types.ts';
 
@@ -9,7 +9,7 @@ export function OfType(props: {
   readonly name: string;
   readonly children: (type: EntityType, types: readonly EntityType[]) => ReactNode;
 }): ReactNode {
-  const { types, isReady, error, readAgain } = useEntityTypes();
+  const { types, isReady, error } = useEntityTypes();
   const type = types.find((each) => each.type === props.name);
   return (
     <div className="page data-page">
@@ -28,8 +28,7 @@ export function OfType(props: {
       </nav>
       <div className="data-main">
         {type === undefined ? null : props.children(type, types)}
-        {isReady || error !== undefined ? null : <Skeleton rows={12} kind="line" />}
-        {!isReady && error !== undefined ? <ErrorPanel error={error} onRetry={readAgain} /> : null}
+        {isReady ? null : <Pending rows={12} error={error} />}
         {isReady && type === undefined ? (
           <EmptyPanel>
             <h1>Type not found</h1>

@@ -1,13 +1,11 @@
 import { Link } from '@tanstack/react-router';
-import { useMemo, type ReactNode } from 'react';
-import { useSteadyQuery } from '../connection/steady-query.ts';
+import { type ReactNode } from 'react';
 import { OWN_EDGE_TYPES } from '../social/actions/own-edges.ts';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, Pending } from '../parts/states.tsx';
 import { AssociationList, ListCount } from './association-lists.tsx';
-import { entityDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';
 import { useEntityTypes } from './use-entity-types.ts';
-import { useRights } from './own-rights.ts';
+import { useEntity } from './use-entity.ts';
 import '../styles/data.css';
 
 /** The lists of a person that the page of the person shows by itself. */
@@ -33,13 +31,8 @@ interface KnownProps extends PersonProps {
   readonly types: readonly EntityType[];
 }
 
-function usePersonEntity({ type, types, id }: KnownProps) {
-  const query = useMemo(() => entityDocument(type, types), [type, types]);
-  return useSteadyQuery({ query, variables: { id }, requestPolicy: 'cache-and-network' });
-}
-
 function Links(props: KnownProps): ReactNode {
-  const person = usePersonEntity(props)[0].data?.entity ?? null;
+  const { entity } = useEntity(props.type, props.types, props.id);
   return listsOf(props.type).map(({ field }) => (
     <Link
       key={field}
@@ -52,7 +45,7 @@ function Links(props: KnownProps): ReactNode {
       resetScroll={false}
     >
       {titleOf(field)}
-      {person === null ? null : <ListCount entity={person} field={field} />}
+      {entity && <ListCount entity={entity} field={field} />}
     </Link>
   ));
 }
@@ -65,20 +58,16 @@ export function titleOf(field: string): string {
 
 /** One of these lists. */
 export function PersonList({ id, list }: PersonProps & { readonly list: string }): ReactNode {
-  const { types, isReady, error, readAgain } = useEntityTypes();
+  const { types, error } = useEntityTypes();
   const type = types.find((each) => each.type === 'User');
-  if (!isReady && error !== undefined) return <ErrorPanel error={error} onRetry={readAgain} />;
-  if (type === undefined) return <Skeleton rows={8} kind="line" />;
+  if (type === undefined) return <Pending rows={8} error={error} />;
   return <KnownList key={list} type={type} types={types} id={id} list={list} />;
 }
 
-function KnownList({ list, ...props }: KnownProps & { readonly list: string }): ReactNode {
-  const { type, types, id } = props;
-  const rights = useRights(id);
-  const [{ data, error }, readAgain] = usePersonEntity(props);
+function KnownList({ list, type, types, id }: KnownProps & { readonly list: string }): ReactNode {
+  const { entity, rights, error } = useEntity(type, types, id);
   const association = listsOf(type).find(({ field }) => field === list);
   if (association === undefined) return <EmptyPanel>People have no such list.</EmptyPanel>;
-  const entity = data?.entity ?? null;
-  if (entity !== null) return <AssociationList {...{ type, types, entity, rights, association, readAgain }} />;
-  return error === undefined ? <Skeleton rows={8} kind="line" /> : <ErrorPanel error={error} onRetry={readAgain} />;
+  if (error || !entity) return <Pending rows={8} error={error} />;
+  return <AssociationList {...{ type, types, entity, rights, association }} />;
 }

@@ -72,7 +72,7 @@ function Frame(): ReactNode {
             <ErrorBoundary key={path} name="This page">
               {isClusterPage || isPlayground || isData || isSettings ? <Outlet /> : <PageAboutPeople />}
             </ErrorBoundary>
-            {isClusterPage || isPlayground ? null : <Cost />}
+            {isClusterPage || isPlayground || isData ? null : <Cost />}
           </main>
           {showsMonitor ? (
             <aside className="monitor" aria-label="Cluster">

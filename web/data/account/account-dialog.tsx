@@ -1,7 +1,6 @@
-import { useState, type FormEvent, type ReactNode } from 'react';
-import { GraphError } from '#server/client/client.ts';
+import { useState, type ReactNode } from 'react';
 import { graph } from '../../connection/page-client.ts';
-import { Field, FormEnd } from '../../parts/form-parts.tsx';
+import { ActionForm, Field } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { showToast } from '../../parts/toasts.ts';
 
@@ -75,36 +74,25 @@ interface AccountDialogProps {
   readonly id: string;
   readonly name: string;
   readonly account: AccountState | null;
-  /** A new address may have renamed the person. */
-  readonly onChange: () => void;
   readonly onClose: () => void;
 }
 
 /** Says what a change of an account does, and makes it. */
-export function AccountDialog({ task, id, name, account, onChange, onClose }: AccountDialogProps): ReactNode {
+export function AccountDialog({ task, id, name, account, onClose }: AccountDialogProps): ReactNode {
   const { title, note, does, done, hasPassword = false, hasAddress = false, operates } = forms[task];
   const [password, setPassword] = useState('');
   const [email, setEmail] = useState(account?.email ?? '');
-  const [attempt, setAttempt] = useState<{ readonly isSending?: true; readonly problem?: string }>({});
-  const send = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if (attempt.isSending) return;
-    setAttempt({ isSending: true });
-    try {
-      await graph.mutate(SET_ACCOUNT, { name, operates, password: password || null, ...(hasAddress && { email }) });
-      showToast({ text: done, tone: 'ok', note: '', retry: null });
-      onClose();
-      onChange();
-    } catch (error) {
-      setAttempt({ problem: problemOf(error) });
-    }
+  const send = async (): Promise<void> => {
+    await graph.mutate(SET_ACCOUNT, { name, operates, password: password || null, ...(hasAddress && { email }) });
+    showToast({ text: done, tone: 'ok', note: '', retry: null });
+    onClose();
   };
   const isOwn = graph.session?.person?.id === id;
   return (
     <Modal title={title(name)} isWrittenIn={hasPassword || hasAddress} onClose={onClose}>
       <p className="faint">{note}</p>
       {account && <p>{isOwn ? 'This is your own account. You' : 'The person'} will be signed out everywhere.</p>}
-      <form className="edit" onSubmit={(event) => void send(event)}>
+      <ActionForm does={does} act={send} onCancel={onClose}>
         {(hasPassword || hasAddress) && (
           <div className="fields">
             {hasPassword && (
@@ -130,20 +118,7 @@ export function AccountDialog({ task, id, name, account, onChange, onClose }: Ac
             )}
           </div>
         )}
-        <FormEnd
-          does={does}
-          problem={attempt.problem ?? null}
-          isSending={attempt.isSending ?? false}
-          onCancel={onClose}
-        />
-      </form>
+      </ActionForm>
     </Modal>
   );
-}
-
-function problemOf(error: unknown): string {
-  if (error instanceof GraphError && !error.isFinal)
-    return 'No reply. It may have taken effect: check before you try again.';
-  const message = error instanceof Error ? error.message : String(error);
-  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
 }

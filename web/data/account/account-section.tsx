@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from 'react';
 import { useLive } from '#server/client/react.ts';
 import { graph } from '../../connection/page-client.ts';
-import { Problem, Skeleton } from '../../parts/states.tsx';
+import { Pending } from '../../parts/states.tsx';
 import { useApp } from '../app/use-app.ts';
 import type { Entity } from '../entity-documents.ts';
 import { AccountDialog, type AccountState, type Task } from './account-dialog.tsx';
@@ -10,13 +10,7 @@ import { useSeesAccounts } from './sees-accounts.ts';
 const STATE = `query AccountOfPerson($id: ID!) { accounts: accountsOfPeople(people: [$id]) { name role email pendingEmail providers passkeys } }`;
 
 /** The account of a person, with what `instaface account` does. Only operators get it. */
-export function AccountSection({
-  entity,
-  onChange,
-}: {
-  readonly entity: Entity;
-  readonly onChange: () => void;
-}): ReactNode {
+export function AccountSection({ entity }: { readonly entity: Entity }): ReactNode {
   const [seesAccounts, { subject }] = [useSeesAccounts(), useApp()];
   if (!seesAccounts || subject?.type !== entity.__typename) return null;
   const name = entity[subject.property];
@@ -24,7 +18,7 @@ export function AccountSection({
     <section className="account" aria-label="Account">
       <h2>Account</h2>
       {typeof name === 'string' ? (
-        <Account id={entity.id} name={name} onChange={onChange} />
+        <Account id={entity.id} name={name} />
       ) : (
         <p className="faint">An account needs a value for {subject.property}.</p>
       )}
@@ -32,17 +26,11 @@ export function AccountSection({
   );
 }
 
-interface AccountProps {
-  readonly id: string;
-  readonly name: string;
-  readonly onChange: () => void;
-}
-
-function Account({ id, name, onChange }: AccountProps): ReactNode {
+function Account({ id, name }: { readonly id: string; readonly name: string }): ReactNode {
   const { data, error } = useLive<{ readonly accounts: readonly (AccountState | null)[] | null }>(graph, STATE, { id });
   const [task, setTask] = useState<Task | null>(null);
   const account = data?.accounts?.[0];
-  if (account === undefined) return error ? <Problem text={error.message} /> : <Skeleton rows={2} kind="line" />;
+  if (error || account === undefined) return <Pending rows={2} error={error} />;
   const button = (text: string, opened: Task): ReactNode => (
     <button type="button" className="button" onClick={() => setTask(opened)}>
       {text}
@@ -58,13 +46,7 @@ function Account({ id, name, onChange }: AccountProps): ReactNode {
         {account &&
           (account.role === 'operate' ? button('Remove as operator', 'demote') : button('Make an operator', 'promote'))}
       </div>
-      {task && (
-        <AccountDialog
-          {...{ task, id, account, onChange }}
-          name={account?.name ?? name}
-          onClose={() => setTask(null)}
-        />
-      )}
+      {task && <AccountDialog {...{ task, id, account }} name={account?.name ?? name} onClose={() => setTask(null)} />}
     </>
   );
 }

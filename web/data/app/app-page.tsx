@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 import { ownRole } from '../../connection/token.ts';
 import { useObservable } from '../../parts/observable.ts';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Pending } from '../../parts/states.tsx';
 import { isOwnType, useIsSocial } from '../../social/use-declared.ts';
 import { Description, withCode } from '../description.tsx';
 import { Total } from '../entity-table.tsx';
@@ -18,7 +18,7 @@ const COUNTED_MAX = 60;
 
 /** The types and the functions of the schema. The console of an app begins with it. */
 export function AppPage(): ReactNode {
-  const { types, isReady, error, readAgain } = useEntityTypes();
+  const { types, isReady, error } = useEntityTypes();
   const { jobType, mutations } = useApp();
   const isOperator = useObservable(ownRole) === 'operate';
   const jobs = isOperator ? types.find(({ type }) => type === jobType) : undefined;
@@ -38,8 +38,7 @@ export function AppPage(): ReactNode {
           </Link>
         </div>
       </header>
-      {isReady || error !== undefined ? null : <Skeleton rows={6} kind="line" />}
-      {!isReady && error !== undefined ? <ErrorPanel error={error} onRetry={readAgain} /> : null}
+      {isReady ? <ErrorPanel error={error} /> : <Pending rows={6} error={error} />}
       {isReady && types.length === 0 ? <EmptyPanel>The schema declares no entity types.</EmptyPanel> : null}
       <div className="app-parts">
         <ul className="type-list">

@@ -5,7 +5,7 @@ import { useObservable } from '../../parts/observable.ts';
 import { entityInput, type Written } from '../entity-input.ts';
 import { EntityPicker } from '../entity-picker.tsx';
 import { readReference, type Association, type EntityType } from '../entity-types.ts';
-import { AssociationField, PropertyField } from '../form-fields.tsx';
+import { FormFields } from '../form-fields.tsx';
 import { ExplainedRights } from './explained-rights.tsx';
 import { useApp } from './use-app.ts';
 import '../../styles/rights.css';
@@ -120,20 +120,14 @@ function OfNewEntity({ type, types, person }: Asked): ReactNode {
     problems: Object.fromEntries(Object.entries(problems).filter(([name]) => fields[name])),
     onWrite: (written: Written) => setFields({ ...fields, ...written }),
   };
-  const fieldOf = (each: Association) => <AssociationField key={each.field} {...common} association={each} />;
   return (
     <>
       <div className="edit entity-form">
         <p className="faint">Describe a new {type.type}. Nothing is stored.</p>
-        {type.associations.filter(({ isList }) => !isList).map(fieldOf)}
+        <FormFields {...common} of={type.associations.filter(({ isList }) => !isList)} />
         <details>
           <summary>Properties and lists</summary>
-          {type.properties
-            .filter(({ isComputed }) => !isComputed)
-            .map((property) => (
-              <PropertyField key={property.name} {...common} property={property} name={property.name} />
-            ))}
-          {type.associations.filter(({ isList }) => isList).map(fieldOf)}
+          <FormFields {...common} of={[...type.properties, ...type.associations.filter(({ isList }) => isList)]} />
         </details>
       </div>
       <div className="why">

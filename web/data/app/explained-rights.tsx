@@ -1,17 +1,17 @@
 import { Check, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { useSteadyQuery } from '../../connection/steady-query.ts';
+import { useLive } from '#server/client/react.ts';
+import { graph } from '../../connection/page-client.ts';
 import { WhyDocument, type VerdictFragment, type WhyQueryVariables } from '../../generated/later/graphql.ts';
-import { ErrorPanel, Skeleton } from '../../parts/states.tsx';
+import { Pending } from '../../parts/states.tsx';
 
 /** All other rights have a name from the schema. */
 const verbs: ReadonlySet<string> = new Set(['read', 'create', 'update', 'delete', 'add', 'remove']);
 
 /** The answer to one question of `why`. */
 export function ExplainedRights(variables: WhyQueryVariables): ReactNode {
-  const [{ data, error }, readAgain] = useSteadyQuery({ query: WhyDocument, variables, requestPolicy: 'network-only' });
-  if (error !== undefined) return <ErrorPanel error={error} onRetry={readAgain} />;
-  if (!data?.declared.why) return <Skeleton rows={6} kind="line" />;
+  const { data, error } = useLive(graph, WhyDocument, variables);
+  if (error || !data?.declared.why) return <Pending rows={6} error={error} />;
   return data.declared.why.map(({ right, property, needs, ...verdict }) => (
     <Verdict
       key={`${right} ${property}`}

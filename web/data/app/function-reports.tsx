@@ -1,12 +1,12 @@
 import { Link } from '@tanstack/react-router';
-import { useEffect, type ReactNode } from 'react';
+import { type ReactNode } from 'react';
 import { useLive } from '#server/client/react.ts';
 import { graph } from '../../connection/page-client.ts';
-import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { FunctionLogDocument } from '../../generated/later/graphql.ts';
 import { countOf, formatTime } from '../../parts/format.ts';
-import { ErrorPanel, Problem } from '../../parts/states.tsx';
+import { ErrorPanel } from '../../parts/states.tsx';
 import { ExactTime } from '../../parts/time.tsx';
+import { usePolled } from '../../parts/use-polled.ts';
 import type { EntityType } from '../entity-types.ts';
 
 type Job = Readonly<{ id: string; function: string; at: string | null; failures: number | null; error: string | null }>;
@@ -25,7 +25,7 @@ export function FailedJobs({ type: { type, plural } }: { readonly type: EntityTy
   return (
     <section aria-label="Failed jobs">
       <h2>Failed jobs</h2>
-      <Problem text={error?.message ?? null} />
+      <ErrorPanel error={error} />
       <ul className="type-list">
         {data !== undefined && jobs.length === 0 ? <li className="faint">No recent job is failing.</li> : null}
         {jobs.map(({ id, at, ...job }) => (
@@ -45,20 +45,15 @@ export function FailedJobs({ type: { type, plural } }: { readonly type: EntityTy
   );
 }
 
-/** The log is not in the graph, so no live query can follow it. */
 const POLL_MS = 2_000;
 
 export function FunctionLog(): ReactNode {
-  const [{ data, error, fetching }, readAgain] = useSteadyQuery({ query: FunctionLogDocument });
-  useEffect(() => {
-    const timer = setInterval(() => document.hidden || fetching || readAgain(), POLL_MS);
-    return () => clearInterval(timer);
-  }, [fetching, readAgain]);
+  const { data, error, readAgain } = usePolled(FunctionLogDocument, POLL_MS);
   const lines = data?.declared.functionLog;
   return (
     <section aria-label="Function log">
       <h2>Function log</h2>
-      {error === undefined ? null : <ErrorPanel error={error} onRetry={readAgain} />}
+      <ErrorPanel error={error} onRetry={readAgain} />
       <ol className="type-list scroll-box" tabIndex={0}>
         {lines?.length === 0 ? <li className="faint">Nothing was logged since the nodes started.</li> : null}
         {lines?.map((line, index) => (

@@ -1,15 +1,15 @@
-import { useState, type FormEvent, type ReactNode } from 'react';
-import { failureOf } from '../../connection/failure.ts';
-import { urqlClient } from '../../connection/page-client.ts';
-import { FormEnd } from '../../parts/form-parts.tsx';
+import { useState, type ReactNode } from 'react';
+import { graph } from '../../connection/page-client.ts';
+import { useMay } from '../../connection/token.ts';
 import { Modal } from '../../parts/modal.tsx';
 import { useUnsaved } from '../../parts/unsaved.tsx';
 import { Description } from '../description.tsx';
 import { mutationDocument } from '../entity-documents.ts';
-import { entityInput, type Written } from '../entity-input.ts';
+import { entityInput } from '../entity-input.ts';
 import type { Association, EntityType, Labelled, Mutation, Property } from '../entity-types.ts';
 import { EntityLink } from '../field-value.tsx';
-import { AssociationField, PropertyField } from '../form-fields.tsx';
+import { CheckedForm, FormFields } from '../form-fields.tsx';
+import { useApp } from './use-app.ts';
 
 interface MutationProps {
   readonly mutation: Mutation;
@@ -20,47 +20,39 @@ interface MutationProps {
 /** The form that runs a mutation of the app. */
 export function MutationDialog({ mutation, types, onClose }: MutationProps): ReactNode {
   const { fields, write, forget } = useUnsaved<string>(`mutation ${mutation.name}`, {});
-  const [problems, setProblems] = useState<Written>({});
-  const [run, setRun] = useState<{ isSending?: true; problem?: string; result?: readonly Labelled[] }>({});
+  const [result, setResult] = useState<readonly Labelled[] | null>(null);
   const all = mutation.arguments.map(({ property }) => asReference(property, types) ?? property);
-  const send = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if (run.isSending) return;
-    const form = { properties: all.filter((each) => 'name' in each), associations: all.filter((each) => 'to' in each) };
-    const { input, problems: found } = entityInput(form, fields, null);
-    setProblems(found);
-    if (Object.keys(found).length > 0) return setRun({});
-    setRun({ isSending: true });
-    const { data, error } = await urqlClient.mutation(mutationDocument(mutation, types), input);
-    const failure = error && failureOf(error);
-    // Each run has a new idempotency key.
-    if (failure)
-      return setRun({
-        problem: failure.mayHaveHappened ? 'No reply. It may have run: check before you run it again.' : failure.text,
-      });
+  const form = { properties: all.filter((each) => 'name' in each), associations: all.filter((each) => 'to' in each) };
+  const { input, problems } = entityInput(form, fields, null);
+  const isNobody = [useMay('operate'), useApp().subject !== null, !graph.session?.person].every(Boolean);
+  const run = async (): Promise<void> => {
+    setResult(null);
+    const data = await graph.mutate(mutationDocument(mutation, types), input);
     forget();
-    setRun({ result: [data?.result].flat().filter((each) => typeof each === 'object' && each !== null) });
+    setResult([data.result].flat().filter((each) => typeof each === 'object' && each !== null));
   };
-  const common = { types, fields, problems, onWrite: write };
   return (
     <Modal title={mutation.name} isWrittenIn onClose={onClose}>
       <Description text={mutation.description} />
-      <form className="edit entity-form" onSubmit={(event) => void send(event)} noValidate>
-        {all.map((each) =>
-          'to' in each ? (
-            <AssociationField key={each.input} {...common} association={each} />
-          ) : (
-            <PropertyField key={each.input} {...common} property={each} name={each.name} />
-          ),
+      {isNobody && (
+        <p className="faint">
+          An operator is no person, so <code>graph.me</code> is null. If the function needs one, view as a person in the
+          top bar.
+        </p>
+      )}
+      <CheckedForm does="Run" problems={problems} act={run} onCancel={onClose}>
+        {(shown) => (
+          <>
+            <FormFields {...{ types, fields }} problems={shown} of={all} onWrite={write} />
+            <output className="tools">
+              {result && 'Done.'}
+              {result?.map((entity) => (
+                <EntityLink key={entity.id} entity={entity} />
+              ))}
+            </output>
+          </>
         )}
-        <output className="tools">
-          {run.result && 'Done.'}
-          {run.result?.map((entity) => (
-            <EntityLink key={entity.id} entity={entity} />
-          ))}
-        </output>
-        <FormEnd problem={run.problem ?? null} isSending={run.isSending ?? false} does="Run" onCancel={onClose} />
-      </form>
+      </CheckedForm>
     </Modal>
   );
 }
