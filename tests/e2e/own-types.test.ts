@@ -54,7 +54,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     await page.locator('.graphiql-execute-button-primary').click();
     const answer = page.locator('.graphiql-response .view-lines').first();
     await expect.poll(() => answer.innerText(), { timeout: boundMs }).toContain('"commit"');
-    expect(await askForData(url, '{ product(code: "example") { code } }')).toEqual({ product: { code: 'example' } });
+    expect(await askForData(url, '{ products { totalCount } }')).toEqual({ products: { totalCount: 2 } });
   });
 
   it('lets a newcomer sign up as a person of the app that `init` writes', async () => {

@@ -95,17 +95,15 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('runs mutations, and subscribes to the cluster and to a person', async () => {
+  it('runs mutations, and subscribes to the cluster and to statuses', async () => {
     const { page, troubles, close } = await visit('/playground');
     await openTab(page, 'Write');
     await run(page);
     await shows(page, '"commit"');
     await untilAllHaveApplied(suite.cluster);
-    const { user } = await askForData<{ user: { name: string } }>(
-      String(suite.cluster.urls[0]),
-      '{ user(handle: "ada") { name } }',
-    );
-    expect(user.name).toBe('Ada Lovelace');
+    const [, handle] = /"(example\d+)"/.exec(await written(page)) ?? [];
+    const created = await askForData(String(suite.cluster.urls[0]), `{ user(handle: "${handle}") { name } }`);
+    expect(created).toEqual({ user: { name: 'example' } });
 
     await openTab(page, 'WatchCluster');
     await run(page);
@@ -125,6 +123,42 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     };
     await expect.poll(seen, { timeout: slowMs, interval: 1_000 }).toContain('seen in the playground');
     expect(troubles).toEqual([]);
+    await close();
+  });
+
+  it('shows why a mutation was refused, also in the table', async () => {
+    const query = 'mutation { createUser(input: { handle: "ada.lovelace", name: "Ada" }) { user { id } } }';
+    const { page, close } = await visit(`/playground?q=${packed(query)}`);
+    await page.getByText('Table', { exact: true }).click();
+    await run(page);
+    await page.getByRole('alert').getByText('ada.lovelace').waitFor();
+    expect(await page.locator('.graphiql-response-status--error').innerText()).toBe('Error');
+    await close();
+  });
+
+  it('keeps its font size and what the reader wrote, and renews examples that nobody has changed', async () => {
+    const { page, close } = await visit('/playground');
+    const stored = () => page.evaluate<string>(`localStorage['graphiql:tabState'] ?? ''`);
+    const comeBack = async (): Promise<void> => {
+      await page.goto(new URL('/playground', page.url()).href);
+      await editor(page).getByText('mostConnected').waitFor({ timeout: slowMs });
+    };
+    await page.getByRole('button', { name: /settings/i }).click();
+    await page
+      .getByRole('dialog')
+      .getByText(/^(XL|Extra large)$/i)
+      .click();
+    await page.keyboard.press('Escape');
+    await openTab(page, 'Write');
+    await expect.poll(stored).toContain('"activeTabIndex":1');
+    await comeBack();
+    await expect.poll(() => editor(page).getAttribute('style')).toContain('font-size: 16px');
+    await editor(page).click();
+    await page.keyboard.press('Control+Home');
+    await page.keyboard.type('# mine\n');
+    await expect.poll(stored).toContain('# mine\\n');
+    await comeBack();
+    expect(await written(page)).toContain('# mine');
     await close();
   });
 

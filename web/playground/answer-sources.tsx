@@ -2,8 +2,22 @@ import type { ReactNode } from 'react';
 import { useGraphiQL } from '@graphiql/react';
 import type { FieldMiss, ResponseReport } from '#schema/response-report.ts';
 import { readAnswer } from '../connection/answers.ts';
-import { formatCount, formatMs } from '../parts/format.ts';
+import { countOf, formatCount, formatMs } from '../parts/format.ts';
+import { Problem } from '../parts/states.tsx';
 import { ListPlans } from './list-plans.tsx';
+
+/** The first error of the answer. GraphiQL's table shows only the data. */
+export function TableError(): ReactNode {
+  const body = useGraphiQL(({ responseView, lastResponse }) => (responseView === 'table' ? lastResponse?.body : null));
+  const [first, ...others] = [body].flat().flatMap((part) => part?.errors ?? []);
+  if (first === undefined) return null;
+  const more = others.length === 0 ? '' : ` (and ${countOf(others.length, 'more error', 'more errors')}, under JSON)`;
+  return (
+    <div className="answer-sources">
+      <Problem text={`${first.message}${more}`} />
+    </div>
+  );
+}
 
 /** Says where the answer in the open tab came from: how its lists were read, and which fields asked the leader or the database. */
 export function AnswerSources(): ReactNode {

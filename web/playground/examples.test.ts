@@ -1,28 +1,43 @@
 import { parse } from 'graphql';
 import { expect, test } from 'vitest';
-import { examplesOfType, socialExamples } from './examples.ts';
+import type { EntityType } from '../data/entity-types.ts';
+import { association, property, tool } from '../data/testing/types.ts';
+import { fixedExamples, followExample, readExample, writeExample } from './examples.ts';
 
-test('the examples of a type use its own queries and mutations, with a value for each required field', () => {
-  const required = (name: string, type: string | null, values: readonly string[] | null = null) => ({
-    name,
-    type: { kind: 'NON_NULL', ofType: { name: type, enumValues: values?.map((value) => ({ name: value })) ?? null } },
+const required = { isRequired: true };
+const ada = async (types: readonly string[]) => (types.includes('User') ? 'VXNlcjox' : undefined);
+const write = (changes: Partial<EntityType>) => writeExample({ ...tool, associations: [], ...changes }, ada);
+
+test('the mutation has a value for each required field, within its constraint', async () => {
+  const query = await write({
+    properties: [
+      property('code', 'String', { ...required, isUnique: true, maxLength: 5 }),
+      property('name', 'String', { ...required, minLength: 9 }),
+      property('stars', 'Int', { ...required, min: 3 }),
+      property('kind', 'Kind', { ...required, values: ['SEA'] }),
+      property('sizes', 'Float', { ...required, isList: true }),
+      property('caption', 'String'),
+    ],
+    associations: [association('owner', ['User'], required), association('shelf', ['Shelf'])],
   });
-  const optional = { name: 'caption', type: { kind: 'SCALAR', ofType: null } };
-  const inputFields = [required('url', 'String'), required('kind', 'Kind', ['SEA']), required('sizes', null), optional];
-  const photo = { type: 'Photo', singular: 'photo', plural: 'photos', properties: [{ name: 'url', maxLength: null }] };
-  const queries = examplesOfType(photo, { inputFields }).map(({ query }) => query);
-  for (const query of queries) expect(() => parse(query)).not.toThrow();
-  const [read, write, follow] = queries.map((query) => query.replaceAll(/\s+/g, ' '));
-  expect(read).toContain('photos(first: 10)');
-  expect(read).toContain('nodes { id url }');
-  expect(write).toContain('createPhoto(input: { url: "example" kind: SEA sizes: [] idempotencyKey: "photo-1" })');
-  expect(follow).toContain('entitiesChanged( types: ["Photo"] )');
+  expect(query?.replaceAll(/\s+/g, ' ')).toMatch(
+    /createTool\(input: { code: "e\d{4}" name: "examplexx" stars: 3 kind: SEA sizes: \[] owner: "VXNlcjox" idempotencyKey: "key-\d{4}" }\)/,
+  );
 });
 
-test('the examples fit an editor of 36 columns and 30 lines, however many properties a type has', () => {
-  const properties = Array.from({ length: 40 }, (_, nth) => ({ name: `best${nth}kSeconds`, maxLength: null }));
-  const own = examplesOfType({ type: 'Activity', singular: 'activity', plural: 'activities', properties }, null);
-  for (const query of [...socialExamples, ...own.map((example) => example.query)]) {
+test.each([
+  ['the reader may not create the type', { mayCreate: false }],
+  ['it needs a picture', { properties: [property('photo', 'Picture', required)] }],
+  ['it needs an entity that is not there', { associations: [association('shelf', ['Shelf'], required)] }],
+])('there is no mutation if %s', async (_, changes) => {
+  expect(await write(changes)).toBeNull();
+});
+
+test('the examples fit an editor of 36 columns and 30 lines, however many properties a type has', async () => {
+  const properties = Array.from({ length: 40 }, (_, nth) => property(`best${nth}kSeconds`, 'Int'));
+  const type = { ...tool, properties };
+  for (const query of [...fixedExamples, readExample(type), followExample(type), String(await write({ properties }))]) {
+    expect(() => parse(query)).not.toThrow();
     const lines = query.split('\n');
     expect(lines.filter((line) => line.length > 36)).toEqual([]);
     expect(lines.length).toBeLessThanOrEqual(30);

@@ -1,28 +1,17 @@
 import { graph } from '../connection/page-client.ts';
-import { listedOf, type Property } from '../data/entity-types.ts';
+import { ownRole } from '../connection/token.ts';
+import { viewedPerson } from '../connection/viewed-person.ts';
+import { entitiesIn, findDocument } from '../data/entity-documents.ts';
+import { listedOf, type EntityType, type Property } from '../data/entity-types.ts';
+import { AppDocument, EntityTypesDocument, type AppQuery } from '../generated/later/graphql.ts';
 import { isOwnType } from '../social/use-declared.ts';
 
-interface Example {
-  readonly query: string;
-  readonly variables?: string;
-}
-
-/** Stands for the id of a person in the variables of the last example, if the graph does not contain people yet. */
-const nobody = 'the id of a person';
-/** Time limit for finding the types, and for finding a person. The editors open only afterwards, but without these the examples do not work. */
+/** Time limit for reading the types, and the entities to which an example refers. The editors open only afterwards. */
 const foundWithinMs = 5_000;
 
 // The lines of the examples have at most 36 characters. So many fit on a phone, and beside the open documentation.
 const aboutReads = `# Ctrl+Enter runs it.
 # Any node answers.`;
-
-const aboutWrites = `# The answer names the commit.
-# Sent again with the same key,
-# it takes effect once.`;
-
-const commit = `commit {
-      index term leader replayed
-    }`;
 
 const read = `${aboutReads}
 query Read {
@@ -49,19 +38,6 @@ query Read {
 }
 `;
 
-const write = `${aboutWrites}
-mutation Write {
-  createUser(input: {
-    handle: "ada"
-    name: "Ada Lovelace"
-    idempotencyKey: "playground-ada"
-  }) {
-    user { id name version }
-    ${commit}
-  }
-}
-`;
-
 const watchCluster = `# Who leads, and how far
 # each node is.
 subscription WatchCluster {
@@ -77,139 +53,83 @@ subscription WatchCluster {
 }
 `;
 
-const follow = `# New friends, posts and likes
-# of a person, with their commits.
-subscription Follow($person: ID!) {
-  associationsChanged(
-    from: [$person]
-  ) {
-    kind
-    type
-    to
-    association {
-      to {
-        ... on User { name }
-        ... on Status { text }
+const follow = `# Each new status, with its commit.
+subscription Follow {
+  statusPosted {
+    entity {
+      ... on Status {
+        text
+        author { name }
       }
     }
-    totalCount
     commit { index leader }
   }
 }
 `;
 
-/** The examples of an app without types of its own, apart from the variables. */
-export const socialExamples = [read, write, watchCluster, follow] as const;
+/** The examples that do not depend on the types of an app. */
+export const fixedExamples = [read, watchCluster, follow] as const;
 
-/** The operations in the tabs on a first visit. The last one follows a person of this graph. */
-export async function examples(): Promise<readonly Example[]> {
-  const own = await ownTypeExamples();
-  if (own !== null) return [...own, { query: watchCluster }];
+/** The operations in the tabs. Each works as it is, so there is no mutation for a reader who may create nothing. */
+export async function examples(): Promise<readonly { readonly query: string }[]> {
+  // If no node answers, only the cluster is sure to be there.
+  const queries = await examplesOfGraph(AbortSignal.timeout(foundWithinMs)).catch(() => []);
+  return [...queries, watchCluster].map((query) => ({ query }));
+}
+
+async function examplesOfGraph(signal: AbortSignal): Promise<readonly string[]> {
+  const { entityTypes } = (await graph.query(EntityTypesDocument, {}, signal)).declared;
+  const { social, subject, jobType } = await readApp(signal);
+  const types = entityTypes.filter(({ type }) => type !== jobType);
+  const own = social ? types.filter(isOwnType) : types;
+  const me = (viewedPerson ?? graph.session?.person)?.id;
+  const idAmong = async (names: readonly string[]): Promise<string | undefined> => {
+    if (me !== undefined && subject !== null && names.includes(subject.type)) return me;
+    const found = types.filter(({ type }) => names.includes(type));
+    const data = await graph.query(findDocument(found, types, false), { text: '', first: 1 }, signal).catch(() => ({}));
+    return entitiesIn(data, '')[0]?.id;
+  };
+  let write: string | null = null;
+  if (ownRole.get() !== 'read')
+    for (const type of new Set([...own, ...types])) write ??= await writeExample(type, idAmong);
+  const [first] = own;
+  const all = first ? [readExample(first), write, followExample(first)] : social ? [read, write, follow] : [];
+  return all.filter((query) => query !== null);
+}
+
+/** Asks over the socket, which first tells the role of the reader. */
+async function readApp(signal: AbortSignal): Promise<AppQuery['declared']> {
+  for await (const { declared } of graph.live(AppDocument, {}, signal)) return declared;
+  throw new Error('no node has answered in time');
+}
+
+/** An example shows only the first properties, so that it needs no scrolling. */
+const PROPERTIES_MAX = 5;
+
+function fieldsOf(type: EntityType): string {
   return [
-    ...[read, write, watchCluster].map((query) => ({ query })),
-    { query: follow, variables: JSON.stringify({ person: (await somebody()) ?? nobody }, null, 2) },
-  ];
+    'id',
+    ...listedOf(type)
+      .slice(0, PROPERTIES_MAX)
+      .map(({ name }) => name),
+  ].join('\n      ');
 }
 
-/** Null if the cluster has only the built-in users and statuses, or does not answer in time. */
-async function ownTypeExamples(): Promise<readonly Example[] | null> {
-  try {
-    const signal = AbortSignal.timeout(foundWithinMs);
-    const { declared } = await graph.query<{ readonly declared: DeclaredTypes }>(declaredTypes, {}, signal);
-    const first = declared.entityTypes.find((type) => !declared.social || isOwnType(type));
-    if (first === undefined) return null;
-    const name = `Create${first.type}Input`;
-    const input = await graph.query<{ readonly __type: CreateInput | null }>(createInput, { name }, signal);
-    return examplesOfType(first, input.__type);
-  } catch {
-    return null;
-  }
-}
-
-async function somebody(): Promise<string | null> {
-  try {
-    const signal = AbortSignal.timeout(foundWithinMs);
-    const query = '{ mostConnected(first: 1) { id } }';
-    const { mostConnected } = await graph.query<{ readonly mostConnected: readonly { readonly id: string }[] }>(
-      query,
-      {},
-      signal,
-    );
-    return mostConnected[0]?.id ?? null;
-  } catch {
-    return null;
-  }
-}
-
-/** Examples for an app: its first type is listed, created and followed. */
-interface DeclaredType {
-  readonly type: string;
-  readonly singular: string;
-  readonly plural: string;
-  readonly properties: readonly Pick<Property, 'name' | 'maxLength'>[];
-}
-
-interface DeclaredTypes {
-  readonly social: boolean;
-  readonly entityTypes: readonly DeclaredType[];
-}
-
-/** The input of a type's create mutation, by introspection. */
-interface CreateInput {
-  readonly inputFields: readonly {
-    readonly name: string;
-    readonly type: { readonly kind: string; readonly ofType: LeafType | null };
-  }[];
-}
-
-interface LeafType {
-  readonly name: string | null;
-  readonly enumValues: readonly { readonly name: string }[] | null;
-}
-
-const declaredTypes = '{ declared { social entityTypes { type singular plural properties { name maxLength } } } }';
-const createInput = `query ($name: String!) {
-  __type(name: $name) { inputFields { name type { kind ofType { name enumValues { name } } } } }
-}`;
-
-export function examplesOfType(
-  { type, singular, plural, properties }: DeclaredType,
-  input: CreateInput | null,
-): readonly { readonly query: string }[] {
-  const required = (input?.inputFields ?? []).filter((field) => field.type.kind === 'NON_NULL');
-  const shown = listedOf({ properties }).slice(0, PROPERTIES_MAX);
-  const fields = ['id', ...shown.map(({ name }) => name)].join('\n      ');
-  const given = required.map((field) => `${field.name}: ${literalOf(field.type.ofType)}`);
-  return [
-    {
-      query: `${aboutReads}
+export function readExample(type: EntityType): string {
+  return `${aboutReads}
 query Read {
-  ${plural}(first: 10) {
+  ${type.plural}(first: 10) {
     totalCount
     nodes {
-      ${fields}
+      ${fieldsOf(type)}
     }
   }
 }
-`,
-    },
-    {
-      query: `${aboutWrites}
-mutation Write {
-  create${type.charAt(0).toUpperCase()}${type.slice(1)}(input: {
-    ${[...given, `idempotencyKey: "${singular}-1"`].join('\n    ')}
-  }) {
-    ${singular} {
-      ${fields}
-      version
-    }
-    ${commit}
-  }
+`;
 }
-`,
-    },
-    {
-      query: `# Each change of an entity
+
+export function followExample({ type }: EntityType): string {
+  return `# Each change of an entity
 # of the type, with its commit.
 subscription Follow {
   entitiesChanged(
@@ -220,25 +140,53 @@ subscription Follow {
     commit { index leader }
   }
 }
-`,
-    },
-  ];
+`;
 }
 
-/** An example shows only the first properties, so that it needs no scrolling. */
-const PROPERTIES_MAX = 5;
+/** Creates an entity. Null if the reader may not, or if it needs a file or an entity that is not there. `idAmong` finds an entity of some types. */
+export async function writeExample(
+  type: EntityType,
+  idAmong: (types: readonly string[]) => Promise<string | undefined>,
+): Promise<string | null> {
+  if (!type.mayCreate) return null;
+  // Unique values and the key differ from those of other visits.
+  const number = 1_000 + Math.floor(Math.random() * 9_000);
+  const needed = type.properties.filter((each) => each.isRequired && !each.isComputed && each.defaultValue === null);
+  const given = needed.map((property) => [property.input, literalOf(property, number)]);
+  // Rules often ask for an optional association too, such as the author of a status.
+  for (const { input, isRequired, properties, to } of type.associations.filter(({ isList }) => !isList)) {
+    const id = properties.length === 0 && (isRequired || !to.includes(type.type)) && (await idAmong(to));
+    if (id || isRequired) given.push([input, id ? `"${id}"` : null]);
+  }
+  if (given.some(([, value]) => value === null)) return null;
+  return `# The answer names the commit.
+# Sent again with the same key,
+# it takes effect once.
+mutation Write {
+  ${type.create}(input: {
+    ${[...given, ['idempotencyKey', `"key-${number}"`]].map((pair) => pair.join(': ')).join('\n    ')}
+  }) {
+    ${type.singular} {
+      ${fieldsOf(type)}
+      version
+    }
+    commit {
+      index term leader replayed
+    }
+  }
+}
+`;
+}
 
-const literals: Readonly<Record<string, string>> = {
-  Int: '1',
-  Float: '1.5',
-  Boolean: 'true',
-  DateTime: '"2026-01-01T00:00:00Z"',
-  ID: '"an id"',
-  JSON: '{}',
-};
+const literals: Readonly<Record<string, string>> = { Boolean: 'true', DateTime: '"2026-01-01T00:00:00Z"', JSON: '{}' };
 
-/** Lists have no name here. */
-function literalOf(type: LeafType | null): string {
-  if (type === null || type.name === null) return '[]';
-  return type.enumValues?.[0]?.name ?? literals[type.name] ?? '"example"';
+/** A value that meets the constraint of a property. Null: none can be made up, as for a picture. */
+function literalOf(property: Property, number: number): string | null {
+  const { type, values, isList, isUnique, min, max, minLength, maxLength } = property;
+  if (isList) return '[]';
+  if (type === 'Int' || type === 'Float')
+    return `${Math.min(Math.max(isUnique ? number : 1, min ?? -Infinity), max ?? Infinity)}`;
+  if (type !== 'String' && type !== 'ID') return values?.[0] ?? literals[type] ?? null;
+  const text = `example${isUnique ? number : ''}`.padEnd(minLength ?? 0, 'x');
+  return `"${text.slice(-(maxLength ?? text.length))}"`;
 }

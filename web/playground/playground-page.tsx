@@ -2,15 +2,15 @@ import { useBlocker, useNavigate } from '@tanstack/react-router';
 import { GraphiQL, HISTORY_PLUGIN, type GraphiQLProps } from 'graphiql';
 import { Suspense, use, useRef, useState, useEffect } from 'react';
 import type { KeyboardEvent, ReactNode, RefObject } from 'react';
-import { useGraphiQL, useGraphiQLActions } from '@graphiql/react';
+import { useGraphiQL, useGraphiQLActions, useGraphiQLSettings } from '@graphiql/react';
 import { Plus, X, Link2, RefreshCw } from 'lucide-react';
 import { pagePath } from '../connection/page-client.ts';
 import { loadingPage } from '../chunks.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
-import { browserStorage } from '../parts/stored.ts';
+import { browserStorage, stored } from '../parts/stored.ts';
 import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
-import { AnswerSources } from './answer-sources.tsx';
+import { AnswerSources, TableError } from './answer-sources.tsx';
 import { appDocs } from './app-docs.tsx';
 import { examples } from './examples.ts';
 import { PlansSwitch } from './plans-switch.tsx';
@@ -76,6 +76,7 @@ function Editors(props: { readonly opening: Promise<Opening> }): ReactNode {
         <ChosenOperation name={operationName} />
         <NoBanner container={container} />
         <GraphiQL.Footer>
+          <TableError />
           <AnswerSources />
         </GraphiQL.Footer>
       </GraphiQL>
@@ -99,19 +100,23 @@ function NoBanner({ container }: { readonly container: RefObject<HTMLElement | n
   return null;
 }
 
-/** Gives the editors the font of the page, and wraps long lines, so that nothing runs off them. */
+/** The sizes of GraphiQL's settings. It applies them only to editors that are open when the reader chooses. */
+const FONT_SIZES_PX = { compact: 12, default: 13, large: 14, xl: 16 };
+
+/** Gives the editors the font of the page in the chosen size, and wraps long lines, so that nothing runs off them. */
 function EditorLook(): null {
   const query = useGraphiQL(({ queryEditor }) => queryEditor);
   const variables = useGraphiQL(({ variableEditor }) => variableEditor);
   const headers = useGraphiQL(({ headerEditor }) => headerEditor);
   const response = useGraphiQL(({ responseEditor }) => responseEditor);
+  const fontSize = FONT_SIZES_PX[useGraphiQLSettings().fontSize];
   useEffect(() => {
     const fontFamily = getComputedStyle(document.documentElement).getPropertyValue('--mono');
     // Without `editContext` they take keys in a text area. GraphiQL focuses that on Enter, and the page's shortcuts leave it alone.
     for (const editor of [query, variables, headers, response])
-      editor?.updateOptions({ fontFamily, fontSize: 13, wordWrap: 'on', wrappingIndent: 'indent', editContext: false });
+      editor?.updateOptions({ fontFamily, fontSize, wordWrap: 'on', wrappingIndent: 'indent', editContext: false });
     query?.updateOptions({ folding: false, lineDecorationsWidth: 8, scrollbar: { verticalScrollbarSize: 6 } });
-  }, [query, variables, headers, response]);
+  }, [query, variables, headers, response, fontSize]);
   return null;
 }
 
@@ -120,9 +125,22 @@ const editorStorage = { ...browserStorage, length: 0, clear: () => browserStorag
 
 async function open({ q, v, op }: Readonly<Record<'q' | 'v' | 'op', string | undefined>>): Promise<Opening> {
   const [query, variables, shown] = await Promise.all([unpackText(q), unpackText(v), examples()]);
+  renewExamples(shown, { keepsTabs: query !== null });
   if (query === null) return { query, variables: null, operationName: undefined, tabs: shown };
   // On a first visit these tabs are opened, and the first one must have the content of the editors.
   return { query, variables, operationName: op, tabs: [{ query, variables }, ...shown] };
+}
+
+const SUPPLIED_KEY = 'graphiql:examples';
+
+/** Examples fit the reader and the graph of one visit. So GraphiQL keeps its tabs for the next one only if the reader has changed them. */
+function renewExamples(shown: readonly TabContent[], { keepsTabs }: { readonly keepsTabs: boolean }): void {
+  const textOf = (tabs: readonly TabContent[]): string =>
+    tabs.map(({ query, variables }) => `${query}${variables ?? ''}`).join();
+  const kept = stored(browserStorage, 'graphiql:tabState') as { readonly tabs?: readonly TabContent[] } | null;
+  if (kept?.tabs && (keepsTabs || textOf(kept.tabs) !== browserStorage.getItem(SUPPLIED_KEY))) return;
+  for (const key of ['tabState', 'query', 'variables']) browserStorage.removeItem(`graphiql:${key}`);
+  browserStorage.setItem(SUPPLIED_KEY, textOf(shown));
 }
 
 const settledAfterMs = 400;

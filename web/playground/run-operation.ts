@@ -65,11 +65,13 @@ async function post(operation: Operation, { headers, signal }: TransportRequest)
   const { status, statusText } = response;
   if (status === 401) tokenNeed.set('asked');
   const answer = responseOf((await response.json()) as ExecutionResult, startMs);
-  return { ...answer, ok: answer.ok && response.ok, status, statusText };
+  return response.ok && !answer.ok ? answer : { ...answer, ok: response.ok, status, statusText };
 }
 
+/** GraphiQL shows the status 200 in green, also if the answer has errors. For the status 0 it shows «Error». */
 function responseOf(body: ExecutionResult, startMs: number): TransportResponse {
-  return { ok: body.errors === undefined, body, timing: { totalMs: performance.now() - startMs }, size: {} };
+  const ok = body.errors === undefined;
+  return { ok, ...(!ok && { status: 0 }), body, timing: { totalMs: performance.now() - startMs }, size: {} };
 }
 
 /** Empty if the document does not parse. */
