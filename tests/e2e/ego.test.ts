@@ -141,6 +141,9 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await page.mouse.up();
     await page.waitForURL('**pin=*');
     await page.getByRole('button', { name: 'Reset (1 pinned)' }).waitFor();
+    // The button lies on the picture, which must not show through it.
+    const background = `getComputedStyle(document.querySelector('.ego-tools > .button')).backgroundColor`;
+    expect(await page.evaluate(background)).not.toBe('rgba(0, 0, 0, 0)');
     await page.getByRole('button', { name: 'Hide' }).click();
     // Friends of friends whom only this one knows are gone too.
     await page.getByText(/^(17\d|180) people, /).waitFor();

@@ -26,6 +26,9 @@ describeWithService('paths between people', findChromium(), (chromium: ChromiumS
       links.evaluateAll((all) => all.map((link) => link.getAttribute('href')));
     await expect.poll(steps).toEqual([grace, ada, radia].map((id) => `/u/${id}`));
     expect(await axeViolations(page)).toEqual([]);
+    await page.setViewportSize({ width: 390, height: 844 });
+    const names = links.locator('.person-name');
+    expect(await names.evaluateAll((all) => all.filter((name) => name.scrollWidth > name.clientWidth).length)).toBe(0);
     await page.getByRole('link', { name: 'Swap' }).click();
     await page.waitForURL(`**/path/${radia}/${grace}`);
     expect(troubles).toEqual([]);
