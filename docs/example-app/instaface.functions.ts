@@ -6,7 +6,7 @@ export const borrow: Functions['borrow'] = ({ tool: id, days }, graph) => {
   const tool = graph.tool(id);
   const [last] = tool.loans.first(1);
   if (last !== undefined && last.end > graph.now) throw new Error(`${tool.name} is lent`);
-  if (graph.me === null) throw new Error('sign in first');
+  if (graph.me === null) throw new Error('this needs a person: view as one');
   const end = new Date(graph.now.getTime() + days * dayMs);
   // No rule lets people create a loan, so nobody gets around the check above.
   return graph.operator.createLoan({ tool, borrower: graph.me, start: graph.now, end });

@@ -3,7 +3,7 @@ import type { Functions } from './instaface.types.ts';
 
 /** A mutation that the schema declares. It has the rights of its caller. */
 export const addNote: Functions['addNote'] = ({ text }, graph) => {
-  if (graph.me === null) throw new Error('sign in first');
+  if (graph.me === null) throw new Error('this needs a person: view as one');
   return graph.createNote({ text: text.trim(), author: graph.me });
 };
 
