@@ -1166,27 +1166,6 @@ export type ExplainedRule = {
   readonly text: Scalars['String']['output'];
 };
 
-/** A page of statuses from several lists. */
-export type FeedConnection = {
-  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
-  readonly countBefore: Maybe<Scalars['Int']['output']>;
-  /** The edges of this page. */
-  readonly edges: ReadonlyArray<StatusEdge>;
-  /** Whether statuses may be missing, because the user has more than 10,000 friends. */
-  readonly isCut: Scalars['Boolean']['output'];
-  /** The statuses of this page, in the order of the edges. */
-  readonly nodes: ReadonlyArray<Maybe<Status>>;
-  /** The position of this page in the list. */
-  readonly pageInfo: PageInfo;
-};
-
-
-/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
-export type FeedConnectionCountBeforeArgs = {
-  cursor?: InputMaybe<Scalars['String']['input']>;
-  max?: Scalars['Int']['input'];
-};
-
 /** A file, as its sender has described it. */
 export type FileDetails = {
   /** Such as `report.pdf`. */
@@ -1427,7 +1406,7 @@ export type Mutation = {
   readonly createUser: Maybe<UserPayload>;
   /** Deletes an entity of any declared type and all its associations. */
   readonly deleteEntity: Maybe<DeletePayload>;
-  /** Deletes a status and all its associations. */
+  /** Deletes a Status and all its associations. */
   readonly deleteStatus: Maybe<DeletePayload>;
   /** Deletes all entities of the type Status that meet the conditions, in one commit. There can be at most 1,000. */
   readonly deleteStatuses: Maybe<MatchesPayload>;
@@ -1555,7 +1534,7 @@ export type MutationDeleteEntityArgs = {
 };
 
 
-/** Deletes a status and all its associations. */
+/** Deletes a Status and all its associations. */
 export type MutationDeleteStatusArgs = {
   input: DeleteInput;
 };
@@ -1765,16 +1744,6 @@ export type MutationStatus =
   /** The cluster has no record of it. It may still become COMMITTED. Expired keys that are not a UUIDv7 are reported as UNKNOWN too. */
   | 'UNKNOWN';
 
-/** A page of the friends that two users have in common. Times and properties belong to their friendship with the first user. */
-export type MutualFriendConnection = {
-  /** The edges of this page. */
-  readonly edges: ReadonlyArray<UserEdge>;
-  /** The users of this page, in the order of the edges. */
-  readonly nodes: ReadonlyArray<Maybe<User>>;
-  /** The position of this page in the list. */
-  readonly pageInfo: PageInfo;
-};
-
 /** An object with an id. */
 export type Node = {
   /** An opaque id. Its format may change. */
@@ -1897,10 +1866,10 @@ export type Query = {
    * `totalCount` is null if there are more than 10,000. Read from the database.
    */
   readonly searchUsers: Maybe<UserConnection>;
-  /** The status with this id. Null if there is none. */
+  /** The Status with this id. Null if there is none. */
   readonly status: Maybe<Status>;
-  /** All statuses, newest first. Read from the database. */
-  readonly statuses: Maybe<FeedConnection>;
+  /** All entities of the type Status, newest first. Read from the database. */
+  readonly statuses: Maybe<StatusConnection>;
   /** Numbers about the entities of the type Status. They are exact. Read from the database. */
   readonly statusesAggregate: Maybe<StatusAggregate>;
   /** For `import` and `seed`: for each unique value of a row, what a trigger has made of it, if anything. Clients that rules bind are refused. */
@@ -1909,9 +1878,9 @@ export type Query = {
   readonly undeclared: Undeclared;
   /** For operators, through the command `undelete`: the associations that must be back before an entity, as that command reads them. */
   readonly undeleteNeeds: Maybe<Scalars['JSON']['output']>;
-  /** The user with this id or this handle. Give exactly one of them. Null if there is none. */
+  /** The User with this id or this handle. Give exactly one of them. Null if there is none. */
   readonly user: Maybe<User>;
-  /** All users, newest first. Read from the database. */
+  /** All entities of the type User, newest first. Read from the database. */
   readonly users: Maybe<UserConnection>;
   /** Numbers about the entities of the type User. They are exact. Read from the database. */
   readonly usersAggregate: Maybe<UserAggregate>;
@@ -2059,13 +2028,13 @@ export type QuerySearchUsersArgs = {
 };
 
 
-/** The status with this id. Null if there is none. */
+/** The Status with this id. Null if there is none. */
 export type QueryStatusArgs = {
   id: Scalars['ID']['input'];
 };
 
 
-/** All statuses, newest first. Read from the database. */
+/** All entities of the type Status, newest first. Read from the database. */
 export type QueryStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2097,14 +2066,14 @@ export type QueryUndeclaredArgs = {
 };
 
 
-/** The user with this id or this handle. Give exactly one of them. Null if there is none. */
+/** The User with this id or this handle. Give exactly one of them. Null if there is none. */
 export type QueryUserArgs = {
   handle?: InputMaybe<Scalars['String']['input']>;
   id?: InputMaybe<Scalars['ID']['input']>;
 };
 
 
-/** All users, newest first. Read from the database. */
+/** All entities of the type User, newest first. Read from the database. */
 export type QueryUsersArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
@@ -2211,6 +2180,8 @@ export type Status = Entity & Node & {
   readonly inReplyTo: Maybe<Status>;
   /** The users who like it, the latest like first. */
   readonly likedBy: Maybe<UserConnection>;
+  /** Numbers about `likedBy`. They are exact. Read from the database. */
+  readonly likedByAggregate: Maybe<UserAggregate>;
   /** What each picture shows, in the same order, for those who do not see it. */
   readonly pictureTexts: Maybe<ReadonlyArray<Scalars['String']['output']>>;
   /** Pictures that belong to the text. */
@@ -2242,6 +2213,12 @@ export type StatusLikedByArgs = {
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
   until?: InputMaybe<Scalars['DateTime']['input']>;
+  where?: InputMaybe<UserFilter>;
+};
+
+
+/** Numbers about `likedBy`. They are exact. Read from the database. */
+export type StatusLikedByAggregateArgs = {
   where?: InputMaybe<UserFilter>;
 };
 
@@ -2442,6 +2419,61 @@ export type StatusPayload = {
   readonly status: Maybe<Status>;
 };
 
+/** A page of the Status entities at the ends of some paths. */
+export type StatusThroughConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
+  /** The edges of this page. */
+  readonly edges: ReadonlyArray<StatusThroughEdge>;
+  /** Whether entries may be missing, because a list on the way is longer than the `width` of the field. */
+  readonly isCut: Scalars['Boolean']['output'];
+  /** The nodes of the edges, in the same order. */
+  readonly nodes: ReadonlyArray<Maybe<Status>>;
+  /** The position of this page in the list. */
+  readonly pageInfo: PageInfo;
+  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
+  readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. A search needs `sortBy` for it. */
+export type StatusThroughConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
+};
+
+/** A Status at the end of a path. */
+export type StatusThroughEdge = {
+  /** The cursor of this position, for `after`. */
+  readonly cursor: Scalars['String']['output'];
+  /** The number of associations on the shortest of these ways. */
+  readonly distance: Scalars['Int']['output'];
+  /** The entity before the last step. Null for the path `self`. */
+  readonly from: Maybe<Entity>;
+  /** The Status. Null if it cannot be loaded. */
+  readonly node: Maybe<Status>;
+  /** The path, as the schema states it. */
+  readonly path: Scalars['String']['output'];
+  /** In how many ways the paths lead here. */
+  readonly pathCount: Scalars['Int']['output'];
+  /** The time of the association in the last step. For the path `self`, when the entity was created. */
+  readonly time: Scalars['DateTime']['output'];
+};
+
+/** The value by which the Status entities at the ends of paths are sorted. Exactly one. */
+export type StatusThroughOrder = {
+  /** When the entity was created. */
+  readonly createdAt?: InputMaybe<SortDirection>;
+  /** The `distance` of the edge. */
+  readonly distance?: InputMaybe<SortDirection>;
+  /** The `pathCount` of the edge. */
+  readonly pathCount?: InputMaybe<SortDirection>;
+  /** The `time` of the edge. */
+  readonly time?: InputMaybe<SortDirection>;
+  /** When the entity was last changed. */
+  readonly updatedAt?: InputMaybe<SortDirection>;
+};
+
 /**
  * Conditions on a string. All of them must hold. `eq` and `in` compare exactly. The others ignore case and accents, as the order of lists does. Of long
  * strings only the beginning counts: 250 letters without accents, or 50 characters of any kind.
@@ -2537,8 +2569,12 @@ export type TimelineConnection = {
   readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<TimelineEdge>;
+  /** The statuses of the items, in the order of the edges. */
+  readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
+  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
+  readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
 
@@ -2554,6 +2590,8 @@ export type TimelineEdge = {
   readonly cursor: Scalars['String']['output'];
   /** The item. */
   readonly node: TimelineItem;
+  /** When the user posted or liked it. */
+  readonly time: Scalars['DateTime']['output'];
 };
 
 /** A status that a user posted or liked. */
@@ -2768,11 +2806,11 @@ export type UpdateEntityInput = {
   readonly properties: Scalars['JSONObject']['input'];
 };
 
-/** Only the given properties change. Null removes a property. */
+/** Only the given fields change. Null removes a property. */
 export type UpdateStatusInput = {
   /** The user who posted it. Null if that user was deleted. */
   readonly author?: InputMaybe<Scalars['ID']['input']>;
-  /** The status. */
+  /** The Status. */
   readonly id: Scalars['ID']['input'];
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
@@ -2790,7 +2828,7 @@ export type UpdateStatusInput = {
   readonly properties?: InputMaybe<Scalars['JSONObject']['input']>;
   /** The statuses that reply to this one, the latest first. */
   readonly replies?: InputMaybe<AssociationListChanges>;
-  /** The new text. */
+  /** The text, which is not blank. */
   readonly text?: InputMaybe<Scalars['String']['input']>;
 };
 
@@ -2806,15 +2844,15 @@ export type UpdateStatusesInput = {
   readonly where?: InputMaybe<StatusFilter>;
 };
 
-/** Only the given properties change. Null removes a property. */
+/** Only the given fields change. Null removes a property. */
 export type UpdateUserInput = {
-  /** A text by which this user introduces themselves. Null removes it. */
+  /** A text by which this user introduces themselves. */
   readonly bio?: InputMaybe<Scalars['String']['input']>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<AssociationListChanges>;
-  /** The new handle. */
+  /** A unique name by which others find this user. */
   readonly handle?: InputMaybe<Scalars['String']['input']>;
-  /** The user. */
+  /** The User. */
   readonly id: Scalars['ID']['input'];
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
@@ -2822,7 +2860,7 @@ export type UpdateUserInput = {
   readonly ifVersion?: InputMaybe<Scalars['LogIndex']['input']>;
   /** The statuses that this user likes, the latest like first. */
   readonly likes?: InputMaybe<AssociationListChanges>;
-  /** The new name. */
+  /** The displayed name, which is not blank. */
   readonly name?: InputMaybe<Scalars['String']['input']>;
   /** What this user looks like. */
   readonly picture?: InputMaybe<Scalars['Picture']['input']>;
@@ -2850,10 +2888,14 @@ export type User = Entity & Node & {
   readonly bio: Maybe<Scalars['String']['output']>;
   /** The time of the commit that created this entity. */
   readonly createdAt: Scalars['DateTime']['output'];
-  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true and `extensions.instaface.partial` contains `feed`. */
-  readonly feed: Maybe<FeedConnection>;
+  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true. */
+  readonly feed: Maybe<StatusThroughConnection>;
+  /** Numbers about `feed`. They are exact. Read from the database. */
+  readonly feedAggregate: Maybe<StatusAggregate>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends: Maybe<UserConnection>;
+  /** Numbers about `friends`. They are exact. Read from the database. */
+  readonly friendsAggregate: Maybe<UserAggregate>;
   /** The friendship between this user and another user. Null if they are not friends. */
   readonly friendship: Maybe<UserEdge>;
   /** A unique name by which others find this user. */
@@ -2865,7 +2907,7 @@ export type User = Entity & Node & {
   /** Numbers about `likes`. They are exact. Read from the database. */
   readonly likesAggregate: Maybe<StatusAggregate>;
   /** The friends that this user and another user have in common, in the order of this user's friends. */
-  readonly mutualFriends: Maybe<MutualFriendConnection>;
+  readonly mutualFriends: Maybe<UserConnection>;
   /** The displayed name, which is not blank. */
   readonly name: Scalars['String']['output'];
   /**
@@ -2893,12 +2935,23 @@ export type User = Entity & Node & {
 };
 
 
-/** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true and `extensions.instaface.partial` contains `feed`. */
+/** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true. */
 export type UserFeedArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
   last?: InputMaybe<Scalars['Int']['input']>;
+  orderBy?: InputMaybe<StatusThroughOrder>;
+  since?: InputMaybe<Scalars['DateTime']['input']>;
+  thenBy?: InputMaybe<ReadonlyArray<StatusThroughOrder>>;
+  until?: InputMaybe<Scalars['DateTime']['input']>;
+  where?: InputMaybe<StatusFilter>;
+};
+
+
+/** Numbers about `feed`. They are exact. Read from the database. */
+export type UserFeedAggregateArgs = {
+  where?: InputMaybe<StatusFilter>;
 };
 
 
@@ -2912,6 +2965,12 @@ export type UserFriendsArgs = {
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
   until?: InputMaybe<Scalars['DateTime']['input']>;
+  where?: InputMaybe<UserFilter>;
+};
+
+
+/** Numbers about `friends`. They are exact. Read from the database. */
+export type UserFriendsAggregateArgs = {
   where?: InputMaybe<UserFilter>;
 };
 
@@ -2945,7 +3004,9 @@ export type UserLikesAggregateArgs = {
 /** The friends that this user and another user have in common, in the order of this user's friends. */
 export type UserMutualFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   with: Scalars['ID']['input'];
 };
 
@@ -2999,16 +3060,40 @@ export type UserTimelineArgs = {
   before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
   last?: InputMaybe<Scalars['Int']['input']>;
+  orderBy?: InputMaybe<StatusThroughOrder>;
+  since?: InputMaybe<Scalars['DateTime']['input']>;
+  thenBy?: InputMaybe<ReadonlyArray<StatusThroughOrder>>;
+  until?: InputMaybe<Scalars['DateTime']['input']>;
+  where?: InputMaybe<StatusFilter>;
 };
 
 /** Numbers about entities of the type User. */
 export type UserAggregate = {
   /** How many entities there are. */
   readonly count: Maybe<Scalars['Int']['output']>;
+  /** How many groups there are. Null if there are more than 10,000. */
+  readonly groupCount: Maybe<Scalars['Int']['output']>;
+  /** The same for the groups of entities that have the same values. The largest groups come first, unless `orderBy` is given. */
+  readonly groups: Maybe<ReadonlyArray<UserAggregateGroup>>;
   /** The greatest values, or the latest times. */
   readonly max: Maybe<UserAggregateBounds>;
   /** The smallest values, or the earliest times. */
   readonly min: Maybe<UserAggregateBounds>;
+};
+
+
+/** How many groups there are. Null if there are more than 10,000. */
+export type UserAggregateGroupCountArgs = {
+  by: ReadonlyArray<UserAggregateKey>;
+};
+
+
+/** The same for the groups of entities that have the same values. The largest groups come first, unless `orderBy` is given. */
+export type UserAggregateGroupsArgs = {
+  by: ReadonlyArray<UserAggregateKey>;
+  first?: InputMaybe<Scalars['Int']['input']>;
+  orderBy?: InputMaybe<UserAggregateRanking>;
+  skip?: InputMaybe<Scalars['Int']['input']>;
 };
 
 /** A value for each property. */
@@ -3017,6 +3102,39 @@ export type UserAggregateBounds = {
   readonly createdAt: Maybe<Scalars['DateTime']['output']>;
   /** That of `updatedAt`. */
   readonly updatedAt: Maybe<Scalars['DateTime']['output']>;
+};
+
+/** Numbers about the entities of the type User that have the same values. */
+export type UserAggregateGroup = {
+  /** How many entities there are. */
+  readonly count: Maybe<Scalars['Int']['output']>;
+  /** Their values. Those by which they are not grouped are null. */
+  readonly keys: Maybe<UserAggregateKeys>;
+  /** The greatest values, or the latest times. */
+  readonly max: Maybe<UserAggregateBounds>;
+  /** The smallest values, or the earliest times. */
+  readonly min: Maybe<UserAggregateBounds>;
+};
+
+/** The properties and single associations by which entities of the type User are grouped. */
+export type UserAggregateKey =
+  /** By `handle`. */
+  | 'handle'
+  /** By `name`. */
+  | 'name';
+
+/** The values that the entities of a group have in common. */
+export type UserAggregateKeys = {
+  /** That of `handle`. */
+  readonly handle: Maybe<Scalars['String']['output']>;
+  /** That of `name`. */
+  readonly name: Maybe<Scalars['String']['output']>;
+};
+
+/** The number by which groups are sorted. Exactly one. */
+export type UserAggregateRanking = {
+  /** By the number of their entities. */
+  readonly count?: InputMaybe<SortDirection>;
 };
 
 /** Only the given fields change. Null removes a property, or the association of a field that is not a list. */
@@ -3076,12 +3194,18 @@ export type UserFilter = {
   readonly and?: InputMaybe<ReadonlyArray<UserFilter>>;
   /** When the entity was created. */
   readonly createdAt?: InputMaybe<DateTimeFilter>;
+  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true. */
+  readonly feed?: InputMaybe<StatusListFilter>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<UserListFilter>;
+  /** A unique name by which others find this user. */
+  readonly handle?: InputMaybe<StringFilter>;
   /** The id. */
   readonly id?: InputMaybe<IdFilter>;
   /** The statuses that this user likes, the latest like first. */
   readonly likes?: InputMaybe<StatusListFilter>;
+  /** The displayed name, which is not blank. */
+  readonly name?: InputMaybe<StringFilter>;
   /** This does not hold. */
   readonly not?: InputMaybe<UserFilter>;
   /** At least one of these holds. */
@@ -3106,6 +3230,10 @@ export type UserListFilter = {
 export type UserOrder = {
   /** When the entity was created. */
   readonly createdAt?: InputMaybe<SortDirection>;
+  /** A unique name by which others find this user. */
+  readonly handle?: InputMaybe<SortDirection>;
+  /** The displayed name, which is not blank. */
+  readonly name?: InputMaybe<SortDirection>;
   /** When the entity was last changed. */
   readonly updatedAt?: InputMaybe<SortDirection>;
 };

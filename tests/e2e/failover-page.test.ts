@@ -220,7 +220,6 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     const status = `{ author: "${createUser.user.id}", text: "Written while ${id} was alone" }`;
     await askForData(leader.url, `mutation { postStatus(input: ${status}) { commit { index } } }`);
     await page.getByText(new RegExp(`${id} has lost the other nodes. You are connected to n\\d now.`)).waitFor();
-    await page.getByRole('button', { name: '1 new status' }).click();
     await page.getByText(`Written while ${id} was alone`).waitFor();
 
     // Readers who go back want to watch it.

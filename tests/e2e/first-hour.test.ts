@@ -114,7 +114,9 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
     const reply =
       'mutation ($author: ID!, $to: ID!) { postStatus(input: { author: $author, text: "I do.", inReplyTo: $to }) { status { id } } }';
     await askForData(suite.cluster.urls[0] ?? '', reply, { author, to: status });
-    await page.getByRole('button', { name: '1 new reply' }).waitFor();
+    // The first entry of a list moves nothing, so it is not held back.
+    await cardOf(page, 'I do.').waitFor();
+    await page.getByRole('link', { name: '1 reply' }).waitFor();
     await page.getByRole('button', { name: 'Notifications, 1 new' }).click();
     await page.getByRole('link', { name: /Barbara Liskov replied I do\./ }).click();
     await page.getByRole('heading', { name: 'I do.', level: 1 }).waitFor();

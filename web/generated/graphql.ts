@@ -90,6 +90,29 @@ export type StatusListFilter = {
   some?: StatusFilter | null | undefined;
 };
 
+/**
+ * Conditions on a string. All of them must hold. `eq` and `in` compare exactly. The others ignore case and accents, as the order of lists does. Of long
+ * strings only the beginning counts: 250 letters without accents, or 50 characters of any kind.
+ */
+export type StringFilter = {
+  /** It contains this string, of at most 48 characters. No index finds such strings, so at most 50,000 entities are checked: use `@search` for more. */
+  contains?: string | null | undefined;
+  /** It is this string. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It sorts after this string. */
+  gt?: string | null | undefined;
+  /** It is this string, apart from case and accents, or sorts after it. */
+  gte?: string | null | undefined;
+  /** It is one of these strings, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** It sorts before this string. */
+  lt?: string | null | undefined;
+  /** It is this string, apart from case and accents, or sorts before it. */
+  lte?: string | null | undefined;
+  /** It begins with this string, of at most 48 characters. */
+  startsWith?: string | null | undefined;
+};
+
 /** The kinds of items in a timeline. */
 export type TimelineKind =
   /** The user liked the status. */
@@ -113,12 +136,18 @@ export type UserFilter = {
   and?: Array<UserFilter> | null | undefined;
   /** When the entity was created. */
   createdAt?: DateTimeFilter | null | undefined;
+  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true. */
+  feed?: StatusListFilter | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: UserListFilter | null | undefined;
+  /** A unique name by which others find this user. */
+  handle?: StringFilter | null | undefined;
   /** The id. */
   id?: IdFilter | null | undefined;
   /** The statuses that this user likes, the latest like first. */
   likes?: StatusListFilter | null | undefined;
+  /** The displayed name, which is not blank. */
+  name?: StringFilter | null | undefined;
   /** This does not hold. */
   not?: UserFilter | null | undefined;
   /** At least one of these holds. */
@@ -239,6 +268,7 @@ export type AvoidedPeopleQuery = { associations: { edges: Array<{ node:
 
 export type RecentStatusesQueryVariables = Exact<{
   reader: UserFilter;
+  heard?: StatusFilter | null | undefined;
   first?: number | null | undefined;
   after?: string | null | undefined;
   last?: number | null | undefined;
@@ -252,6 +282,7 @@ export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edg
 export type PersonFeedQueryVariables = Exact<{
   id: string;
   reader: UserFilter;
+  heard?: StatusFilter | null | undefined;
   first?: number | null | undefined;
   after?: string | null | undefined;
   last?: number | null | undefined;
@@ -260,7 +291,7 @@ export type PersonFeedQueryVariables = Exact<{
 }>;
 
 
-export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type MostConnectedQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -538,8 +569,14 @@ export const AvoidedPeopleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<AvoidedPeopleQuery, AvoidedPeopleQueryVariables>;
 export const RecentStatusesDocument = gql`
-    query RecentStatuses($reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
-  statuses(first: $first, after: $after, last: $last, before: $before) {
+    query RecentStatuses($reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+  statuses(
+    where: $heard
+    first: $first
+    after: $after
+    last: $last
+    before: $before
+  ) {
     countBefore(cursor: $before, max: 50) @include(if: $countsNew)
     edges {
       ...ListedStatus
@@ -555,12 +592,15 @@ ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
 export const PersonFeedDocument = gql`
-    query PersonFeed($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query PersonFeed($id: ID!, $reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
   user(id: $id) {
-    feed(first: $first, after: $after, last: $last, before: $before) {
+    feed(where: $heard, first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
       edges {
-        ...ListedStatus
+        cursor
+        node {
+          ...StatusCard
+        }
       }
       pageInfo {
         ...NextPage
@@ -568,8 +608,7 @@ export const PersonFeedDocument = gql`
     }
   }
 }
-    ${ListedStatusFragmentDoc}
-${StatusCardFragmentDoc}
+    ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;

@@ -15,6 +15,10 @@ export function useMedia(query: string): boolean {
 /** Sets the title of the tab. Null: the title is not known yet, and the one that `TopBar` has set for this kind of page stays. */
 export function useTitle(title: string | null): void {
   useEffect(() => {
-    if (title !== null) document.title = `${title} · Instaface`;
+    if (title === null) return undefined;
+    const [general, own] = [document.title, `${title} · Instaface`];
+    document.title = own;
+    // What the page showed may be deleted. The next page may have set its title already.
+    return () => void (document.title === own && (document.title = general));
   }, [title]);
 }

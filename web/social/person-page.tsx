@@ -26,6 +26,7 @@ import { PERSON_VIEWS, type PersonView } from '../shell/page-search.ts';
 import { actAs, useActingPerson, type ActingPerson } from './actions/acting-person.ts';
 import { writeEgoView, type EgoView } from './ego-graph/ego-view.ts';
 import { PagedList } from './lists/paged-list.tsx';
+import { useAvoided } from './people/use-avoided.ts';
 import { StatusCard } from './lists/status-card.tsx';
 
 interface PersonPageProps {
@@ -185,6 +186,8 @@ function View(props: {
 }): ReactNode {
   const { id, person, view, ego, posted } = props;
   const name = person?.name ?? '';
+  // The end of a block adds statuses, too.
+  const ownAdditions = `${posted} ${useAvoided('blocks')?.has(id) === true}`;
   switch (view) {
     case 'timeline':
       return (
@@ -200,7 +203,7 @@ function View(props: {
           empty="No activity to show."
           skeleton="card"
           news={['post or like', 'posts and likes']}
-          ownAdditions={posted}
+          ownAdditions={ownAdditions}
         />
       );
     case 'friends':
@@ -215,6 +218,7 @@ function View(props: {
           empty="No likes to show."
           skeleton="card"
           news={['like', 'likes']}
+          ownAdditions={ownAdditions}
         />
       );
     case 'graph':

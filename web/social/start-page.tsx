@@ -110,15 +110,15 @@ function Statuses({
   readonly posted: number;
 }): ReactNode {
   // The cluster leaves muted people in these lists: others can read them too, and would see who is missing.
-  const muted = useAvoided('mutes');
-  const render = (status: StatusCardFragment): ReactNode =>
-    muted?.has(status.author?.id ?? '') ? null : <StatusCard status={status} />;
+  const muted = [...(useAvoided('mutes')?.keys() ?? [])];
+  const heard = muted.length === 0 ? null : { not: { author: { id: { in: muted } } } };
+  const render = (status: StatusCardFragment): ReactNode => <StatusCard status={status} />;
   const common = { render, skeleton: 'card', news: ['status', 'statuses'], ownAdditions: posted } as const;
   return friendsOf === undefined ? (
     <PagedList
       {...common}
       document={RecentStatusesDocument}
-      variables={{}}
+      variables={{ heard }}
       pick={(data) => data.statuses}
       empty="Nobody has posted yet."
     />
@@ -126,7 +126,7 @@ function Statuses({
     <PagedList
       {...common}
       document={PersonFeedDocument}
-      variables={{ id: friendsOf }}
+      variables={{ id: friendsOf, heard }}
       pick={(data) => data.user?.feed}
       empty="Your friends have not posted yet. Add friends to see more here."
     />

@@ -326,6 +326,29 @@ export type StatusListFilter = {
   some?: StatusFilter | null | undefined;
 };
 
+/**
+ * Conditions on a string. All of them must hold. `eq` and `in` compare exactly. The others ignore case and accents, as the order of lists does. Of long
+ * strings only the beginning counts: 250 letters without accents, or 50 characters of any kind.
+ */
+export type StringFilter = {
+  /** It contains this string, of at most 48 characters. No index finds such strings, so at most 50,000 entities are checked: use `@search` for more. */
+  contains?: string | null | undefined;
+  /** It is this string. `null`: there is none. */
+  eq?: string | null | undefined;
+  /** It sorts after this string. */
+  gt?: string | null | undefined;
+  /** It is this string, apart from case and accents, or sorts after it. */
+  gte?: string | null | undefined;
+  /** It is one of these strings, at most 100. */
+  in?: Array<string> | null | undefined;
+  /** It sorts before this string. */
+  lt?: string | null | undefined;
+  /** It is this string, apart from case and accents, or sorts before it. */
+  lte?: string | null | undefined;
+  /** It begins with this string, of at most 48 characters. */
+  startsWith?: string | null | undefined;
+};
+
 /** A friendship to end. */
 export type UnfriendInput = {
   /** The other user. */
@@ -350,11 +373,11 @@ export type UpdateEntityInput = {
   properties: Record<string, unknown>;
 };
 
-/** Only the given properties change. Null removes a property. */
+/** Only the given fields change. Null removes a property. */
 export type UpdateStatusInput = {
   /** The user who posted it. Null if that user was deleted. */
   author?: string | null | undefined;
-  /** The status. */
+  /** The Status. */
   id: string;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   idempotencyKey?: string | null | undefined;
@@ -372,19 +395,19 @@ export type UpdateStatusInput = {
   properties?: Record<string, unknown> | null | undefined;
   /** The statuses that reply to this one, the latest first. */
   replies?: AssociationListChanges | null | undefined;
-  /** The new text. */
+  /** The text, which is not blank. */
   text?: string | null | undefined;
 };
 
-/** Only the given properties change. Null removes a property. */
+/** Only the given fields change. Null removes a property. */
 export type UpdateUserInput = {
-  /** A text by which this user introduces themselves. Null removes it. */
+  /** A text by which this user introduces themselves. */
   bio?: string | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: AssociationListChanges | null | undefined;
-  /** The new handle. */
+  /** A unique name by which others find this user. */
   handle?: string | null | undefined;
-  /** The user. */
+  /** The User. */
   id: string;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   idempotencyKey?: string | null | undefined;
@@ -392,7 +415,7 @@ export type UpdateUserInput = {
   ifVersion?: string | null | undefined;
   /** The statuses that this user likes, the latest like first. */
   likes?: AssociationListChanges | null | undefined;
-  /** The new name. */
+  /** The displayed name, which is not blank. */
   name?: string | null | undefined;
   /** What this user looks like. */
   picture?: string | null | undefined;
@@ -408,12 +431,18 @@ export type UserFilter = {
   and?: Array<UserFilter> | null | undefined;
   /** When the entity was created. */
   createdAt?: DateTimeFilter | null | undefined;
+  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true. */
+  feed?: StatusListFilter | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: UserListFilter | null | undefined;
+  /** A unique name by which others find this user. */
+  handle?: StringFilter | null | undefined;
   /** The id. */
   id?: IdFilter | null | undefined;
   /** The statuses that this user likes, the latest like first. */
   likes?: StatusListFilter | null | undefined;
+  /** The displayed name, which is not blank. */
+  name?: StringFilter | null | undefined;
   /** This does not hold. */
   not?: UserFilter | null | undefined;
   /** At least one of these holds. */
@@ -451,7 +480,7 @@ export type CommitNoteFragment = { index: string, term: number, leader: string, 
 export type AppQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type AppQuery = { declared: { jobType: string | null, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
+export type AppQuery = { declared: { social: boolean, jobType: string | null, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
 
 export type AppNamesQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -995,6 +1024,7 @@ export const PropertyOfTypeFragmentDoc = gql`
 export const AppDocument = gql`
     query App {
   declared {
+    social
     subject {
       type
       property

@@ -88,15 +88,15 @@ export function EgoGraph({ id, view }: EgoGraphProps): ReactNode {
 
 /** A small picture of a person among their friends. It leads to the large one. */
 export function EgoPreview({ id, name }: { readonly id: string; readonly name: string }): ReactNode {
-  const [{ data, stale }] = useSteadyQuery({
+  const [{ data }] = useSteadyQuery({
     query: EgoMapDocument,
     variables: { id, ...PREVIEWED },
   });
   const people = usePeople(data?.user ?? null, VIEW);
-  // The suggestions stay after the first friend is added, so that the reader can add more.
-  const [lonely, setLonely] = useState<string | null>(null);
-  if (lonely !== id && people.length === 1 && !stale) setLonely(id);
-  if (useActingPerson()?.id === id && lonely === id) return <SuggestedPeople id={id} />;
+  // Suggestions that the reader uses stay after the first friend is added, so that they can add more.
+  const [isUsed, setIsUsed] = useState(false);
+  if (useActingPerson()?.id === id && (isUsed || people.length === 1))
+    return <SuggestedPeople id={id} onUse={() => setIsUsed(true)} />;
   return (
     <Link
       to="/u/$id"

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { CombinedError, createRequest } from 'urql';
+import { createRequest } from 'urql';
 import { wordFor } from '../../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { NEW_MAX, useHeldList, type HeldListOptions } from './use-held-list.ts';
@@ -37,7 +37,7 @@ function OneList<Data, Variables, Node>(props: PagedListProps<Data, Variables, N
         ))}
         {error !== undefined ? (
           <li>
-            <ErrorPanel error={new CombinedError({ graphQLErrors: [error] })} onRetry={loadMore} />
+            <ErrorPanel error={error} onRetry={loadMore} />
           </li>
         ) : hasMore ? (
           <li className="paged-more">

@@ -3,12 +3,14 @@ import { useState, type ReactNode } from 'react';
 import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { FoundFriendsDocument, MutualFriendsDocument, PersonFriendsDocument } from '../../generated/later/graphql.ts';
 import { PagedList } from '../lists/paged-list.tsx';
+import { useEdgesTo } from './friendship.tsx';
 import { PersonLine, personSince } from './person-line.tsx';
 import { AFTER_TYPING_MS, useSettled } from './person-picker.tsx';
 
 /** The friends of a person, the latest first, or those with a name. */
 export function Friends({ id }: { readonly id: string }): ReactNode {
   const [text, setText] = useState('');
+  const isFriend = Boolean(useEdgesTo(id)?.friend);
   const wanted = useSettled(text.trim(), AFTER_TYPING_MS);
   return (
     <>
@@ -31,6 +33,7 @@ export function Friends({ id }: { readonly id: string }): ReactNode {
           empty="No friends yet."
           skeleton="line"
           news={['friend', 'friends']}
+          ownAdditions={isFriend}
         />
       ) : (
         <PagedList

@@ -29,11 +29,7 @@ export function Friendship({ person, isBrief = false }: FriendshipProps): ReactN
   const { id, name } = person;
   const me = useActingPerson();
   const hasRequests = useAsksForFriends();
-  const [{ data }] = useSteadyQuery({
-    query: FriendshipDocument,
-    variables: { me: me?.id ?? '', other: id, hasRequests: hasRequests === true },
-    pause: me === null || me.id === id || hasRequests === null,
-  });
+  const data = useEdgesTo(id);
   const friend = useOwnEdge('friend', id, Boolean(data?.friend));
   const asks = useOwnEdge('asks', id, Boolean(data?.asks));
   const askedBy = useOwnEdge('askedby', id, Boolean(data?.askedby));
@@ -93,6 +89,15 @@ export function Friendship({ person, isBrief = false }: FriendshipProps): ReactN
       {mayAvoid ? button('Block', block) : null}
     </>
   );
+}
+
+/** The stored associations from the acting person to another one. Undefined until they are read, and if there are no two people. */
+export function useEdgesTo(other: string) {
+  const me = useActingPerson();
+  const hasRequests = useAsksForFriends();
+  const variables = { me: me?.id ?? '', other, hasRequests: hasRequests === true };
+  const pause = me === null || me.id === other || hasRequests === null;
+  return useSteadyQuery({ query: FriendshipDocument, variables, pause })[0].data;
 }
 
 export function MuteButton({ person: { id, name } }: FriendshipProps): ReactNode {

@@ -6,14 +6,14 @@ import { PersonLine } from './person-line.tsx';
 import { useAvoided } from './use-avoided.ts';
 
 /** For a reader without friends: those who know the most people, and other newcomers. */
-export function SuggestedPeople({ id }: { readonly id: string }): ReactNode {
+export function SuggestedPeople({ id, onUse }: { readonly id: string; readonly onUse?: () => void }): ReactNode {
   const [{ data }] = useSteadyQuery({ query: SuggestedPeopleDocument });
   const [blocked, muted] = [useAvoided('blocks'), useAvoided('mutes')];
   const found = [...(data?.mostConnected ?? []), ...(data?.users?.nodes ?? [])].filter((person) => person !== null);
   const people = new Map(found.map((person) => [person.id, person]));
   for (const other of [id, ...(blocked?.keys() ?? []), ...(muted?.keys() ?? [])]) people.delete(other);
   return (
-    <section className="suggested" aria-label="People to befriend">
+    <section className="suggested" aria-label="People to befriend" onClickCapture={onUse}>
       <h2>People to befriend</h2>
       {data && people.size === 0 ? <p className="faint">Nobody else is here yet. Send this page to a friend.</p> : null}
       {[...people.values()].slice(0, 4).map((person) => (
