@@ -14,10 +14,13 @@ import { serveClient } from './served-client.ts';
 import { differencesOn, type Reader } from './social-screen.ts';
 
 const rounds = scaled(40);
+/** A walk of full length goes on until the pages have sent every kind of change. */
+const roundsMax = 5 * rounds;
+const everyChange = ['LikeStatus', 'UnlikeStatus', 'Befriend', 'Unfriend', 'PostStatus', 'inReplyTo', 'DeleteStatus'];
 const stepsOfRound = 6;
 const password = 'correct horse battery';
 const accounts = { INSTAFACE_ACCOUNTS: '1' };
-const bound = { timeout: 300_000 + rounds * 30_000 };
+const bound = { timeout: 300_000 + roundsMax * 10_000 };
 
 interface Turn {
   readonly page: Page;
@@ -43,9 +46,20 @@ async function visit({ page }: Turn, path: string): Promise<void> {
 }
 
 async function pressAtOther(turn: Turn, text: RegExp): Promise<void> {
-  if (!turn.page.url().includes(turn.otherId)) await visit(turn, `/u/${turn.otherId}`);
-  await turn.page.locator('.person-actions button[aria-disabled=false]').first().waitFor();
+  const { page, otherId } = turn;
+  await endWaiting(page);
+  // An earlier step may still leave the page.
+  const buttons = async (): Promise<string> => {
+    if (new URL(page.url()).pathname !== `/u/${otherId}`) await visit(turn, `/u/${otherId}`);
+    return page.evaluate(`(document.querySelector('.person-actions') ?? document.body).innerHTML`);
+  };
+  await expect.poll(buttons, { timeout: 60_000 }).toMatch(/^(<span[^]*?span>)?<button[^>]*aria-disabled="false"/);
   await click(turn, '.person-actions button', text);
+}
+
+/** Sends what waits for Undo, as a page does when it is closed. */
+async function endWaiting(page: Page): Promise<void> {
+  await page.evaluate(`dispatchEvent(new Event('pagehide'))`);
 }
 
 /** The likely steps are named twice. */
@@ -127,30 +141,30 @@ async function walk(chromium: ChromiumService, options: StartClusterOptions): Pr
     const watched = await openPage(browser, { viewport: { width: 1100, height: 800 } });
     watched.expectDown(leader.url);
     watched.page.on('request', (request) => {
-      for (const [word] of request.postData()?.matchAll(/(?<=mutation )\w+|inReplyTo|blocks/g) ?? []) sent.add(word);
+      for (const [word] of request.postData()?.matchAll(/(?<=mutation )\w+|inReplyTo|blocks|mutes/g) ?? [])
+        sent.add(word);
     });
     await enter(watched.page, url, handle, reader);
     return { ...watched, reader };
   };
   const both = [await open('ada', leader.url), await open('bob', follower.url)] as const;
-  for (let round = 0; round < rounds; round++) {
+  const wanted = hasAccounts ? [...everyChange, 'blocks', 'mutes'] : everyChange;
+  const unsent = (): readonly string[] => (isFullLength ? wanted.filter((change) => !sent.has(change)) : []);
+  for (let round = 0; round < (unsent().length === 0 ? rounds : roundsMax); round++) {
     for (let step = 0; step < stepsOfRound; step++) {
       if (round === Math.floor(rounds / 2) && step === stepsOfRound / 2) await leader.kill();
       const [{ page }, other] = random() < 0.5 ? both : [both[1], both[0]];
       const turn = { page, other: other.page, otherId: other.reader.id, random };
       await steps[Math.floor(random() * steps.length)]?.(turn);
     }
-    // What waits for Undo is sent when a page is hidden.
-    for (const { page } of both) await page.evaluate(`dispatchEvent(new Event('pagehide'))`);
+    for (const { page } of both) await endWaiting(page);
     const differences = async () =>
       (await Promise.all(both.map(({ page, reader }) => differencesOn(page, reader)))).flat();
     const message = `seed ${seed}, round ${round}, at ${both.map(({ page }) => page.url()).join(' and ')}`;
     await expect.poll(differences, { timeout: 30_000, interval: 200, message }).toEqual([]);
   }
   expect(both.flatMap(({ troubles }) => troubles)).toEqual([]);
-  const wanted = ['LikeStatus', 'Befriend', 'PostStatus'];
-  if (isFullLength) expect([...sent]).toEqual(expect.arrayContaining(wanted));
-  console.log([...sent].join());
+  expect(unsent()).toEqual([]);
 }
 
 const database = await sharedDatabase();
