@@ -6,7 +6,7 @@ const random = (seed: number): Faker => new Faker({ locale: [en, base], seed });
 
 function knownGraph(): KnownGraph {
   const known = new KnownGraph();
-  for (let person = 0; person < 30; person += 1) known.addPerson(`p${person}`);
+  for (let person = 0; person < 30; person += 1) known.addPerson(`p${person}`, { hasJoined: true });
   for (let status = 0; status < 30; status += 1) known.addStatus(`s${status}`);
   return known;
 }
@@ -14,7 +14,11 @@ function knownGraph(): KnownGraph {
 function draw(seed: number, count: number): readonly string[] {
   const faker = random(seed);
   const known = knownGraph();
-  return Array.from({ length: count }, () => JSON.stringify(nextAction(faker, known)));
+  return Array.from({ length: count }, () => {
+    const action = nextAction(faker, known);
+    known.learn(action, { result: { changed: true, commit: { replayed: false } } });
+    return JSON.stringify(action);
+  });
 }
 
 test('the same seed gives the same actions, another seed different ones', () => {
@@ -41,8 +45,10 @@ test('no person befriends themselves', () => {
 
 test('the memory of the bot is bounded', () => {
   const known = new KnownGraph();
-  for (let person = 0; person < KnownGraph.peopleMax + 10; person += 1) known.addPerson(`p${person}`);
+  for (let person = 0; person < KnownGraph.peopleMax + 10; person += 1)
+    known.addPerson(`p${person}`, { hasJoined: true });
   expect(known.people).toHaveLength(KnownGraph.peopleMax);
+  expect(known.joined).toHaveLength(KnownGraph.peopleMax);
   expect(known.people).not.toContain('p0');
 });
 

@@ -1,35 +1,54 @@
 import type { Faker } from '@faker-js/faker';
 import { answers, sentence } from './texts.ts';
 
-/** The people and statuses that the bot knows. Bounded, so that a bot can run for years. */
+/** The input that removes a friendship or a like. */
+type Ends = Readonly<Record<string, unknown>>;
+
+/** What the bot knows of the graph. Bounded, so that a bot can run for years. */
 export class KnownGraph {
-  readonly people: string[] = [];
-  readonly statuses: string[] = [];
+  people: string[] = [];
+  statuses: string[] = [];
+  /** The people whom a bot has added. Those of the demo graph never leave, since the manual asks for them. */
+  joined: string[] = [];
+  /** The friendships and likes that this bot has added. It removes no others. */
+  friendships: Ends[] = [];
+  likes: Ends[] = [];
   /** Whether the schema of the cluster has replies: an app may have declared something else under their names. */
   hasReplies = false;
 
   static readonly peopleMax = 2_000;
   static readonly statusesMax = 5_000;
+  static readonly associationsMax = 5_000;
 
-  addPerson(id: string): void {
+  addPerson(id: string, { hasJoined }: { readonly hasJoined: boolean }): void {
     pushBounded(this.people, id, KnownGraph.peopleMax);
+    if (hasJoined) pushBounded(this.joined, id, KnownGraph.peopleMax);
   }
 
   addStatus(id: string): void {
     pushBounded(this.statuses, id, KnownGraph.statusesMax);
   }
 
+  /** Remembers what a committed action has added. */
+  learn({ name, input }: Action, data: ActionResult): void {
+    const created = createdId(data);
+    if (created !== null && name === 'join') this.addPerson(created, { hasJoined: true });
+    if (created !== null && name === 'post') this.addStatus(created);
+    if (data.result.changed !== true) return;
+    if (name === 'befriend') pushBounded(this.friendships, input, KnownGraph.associationsMax);
+    if (name === 'like') pushBounded(this.likes, input, KnownGraph.associationsMax);
+  }
+
   forget(id: string): void {
-    for (const list of [this.people, this.statuses]) {
-      const index = list.indexOf(id);
-      if (index >= 0) list.splice(index, 1);
-    }
+    for (const list of ['people', 'statuses', 'joined'] as const) this[list] = this[list].filter((each) => each !== id);
+    for (const list of ['friendships', 'likes'] as const)
+      this[list] = this[list].filter((ends) => !Object.values(ends).includes(id));
   }
 }
 
-function pushBounded(list: string[], id: string, max: number): void {
-  if (list.includes(id)) return;
-  list.push(id);
+function pushBounded<Item>(list: Item[], item: Item, max: number): void {
+  if (list.includes(item)) return;
+  list.push(item);
   if (list.length > max) list.shift();
 }
 
@@ -45,6 +64,7 @@ export interface ActionResult {
   readonly result: {
     readonly user?: { readonly id: string } | null;
     readonly status?: { readonly id: string } | null;
+    readonly changed?: boolean;
     readonly commit: { readonly replayed: boolean };
   };
 }
@@ -82,7 +102,10 @@ const replyShare = 0.3;
 /** With fewer people than this, the bot only adds people. */
 const peopleMin = 12;
 
-/** Draws the next action from the seeded generator. The same seed with the same answers gives the same actions. */
+/**
+ * Draws the next action from the seeded generator. The same seed with the same answers gives the same actions. If there is nothing to remove,
+ * it adds one. It forgets at once what it removes, so that no later action names it.
+ */
 export function nextAction(faker: Faker, known: KnownGraph, mix: Mix = usualMix): Action {
   const weights = actionNames.map((value) => ({ value, weight: mix[value] })).filter(({ weight }) => weight > 0);
   const name = known.people.length < peopleMin ? 'join' : faker.helpers.weightedArrayElement(weights);
@@ -94,21 +117,35 @@ export function nextAction(faker: Faker, known: KnownGraph, mix: Mix = usualMix)
       return join(faker);
     case 'befriend':
     case 'unfriend': {
+      const ended = name === 'unfriend' ? takeOne(faker, known.friendships) : undefined;
+      if (ended !== undefined) return { name, document: documents.unfriend, input: ended };
       const [user, friend] = faker.helpers.arrayElements(known.people, 2);
-      return { name, document: documents[name], input: { user, friend } };
+      return { name: 'befriend', document: documents.befriend, input: { user, friend } };
     }
     case 'post':
       return known.hasReplies && known.statuses.length > 0 && faker.datatype.boolean(replyShare)
         ? reply(faker, person(), status())
         : post(faker, person());
     case 'like':
-    case 'unlike':
-      return { name, document: documents[name], input: { user: person(), status: status() } };
+    case 'unlike': {
+      const ended = name === 'unlike' ? takeOne(faker, known.likes) : undefined;
+      if (ended !== undefined) return { name, document: documents.unlike, input: ended };
+      return { name: 'like', document: documents.like, input: { user: person(), status: status() } };
+    }
     case 'edit':
       return edit(faker, known);
-    case 'leave':
-      return leave(person());
+    case 'leave': {
+      const id = takeOne(faker, known.joined);
+      if (id === undefined) return join(faker);
+      known.forget(id);
+      return { name, document: documents.leave, input: { id } };
+    }
   }
+}
+
+/** Removes a random item from the list, and returns it. Undefined: the list is empty. */
+function takeOne<Item>(faker: Faker, list: Item[]): Item | undefined {
+  return list.length === 0 ? undefined : list.splice(faker.number.int(list.length - 1), 1)[0];
 }
 
 /** `suffix` ends the handle, so that people with the same name seldom want the same one. */
@@ -120,7 +157,7 @@ export function join(faker: Faker, suffix = faker.string.numeric(4)): Action {
     name: 'join',
     document: documents.join,
     input: {
-      handle: handle.toLowerCase().replaceAll(/[^a-z0-9.]/g, ''),
+      handle: handle.toLowerCase().replaceAll(/[^a-z0-9]/g, ''),
       name: `${firstName} ${lastName}`,
       bio: bio(faker),
       properties: { city: faker.location.city(), invented: true },
@@ -139,6 +176,11 @@ export function isInvented({ handle, properties }: Omit<FoundUser, 'id'>): boole
   if (properties['invented'] === true) return true;
   // For stored data of 0.2.1: its people have no such mark.
   return /^[a-z]+\.[a-z]+\.[a-z0-9]{5}$/.test(handle) && typeof properties['city'] === 'string';
+}
+
+/** Whether an invented user came with a bot. The handles of the demo graph have no suffix. */
+export function hasJoined({ handle }: Pick<FoundUser, 'handle'>): boolean {
+  return /\d{4}$/.test(handle);
 }
 
 export function post(faker: Faker, author: string, text = sentence(faker)): Action {
@@ -161,10 +203,6 @@ function edit(faker: Faker, known: KnownGraph): Action {
   }
   const id = faker.helpers.arrayElement(known.statuses);
   return { name: 'edit', document: documents.editStatus, input: { id, text: sentence(faker) } };
-}
-
-function leave(id: string): Action {
-  return { name: 'leave', document: documents.leave, input: { id } };
 }
 
 /** Without the emoji that the generator appends, because not every screen can show them. */

@@ -8,6 +8,7 @@ import {
   usualMix,
   type Action,
   type ActionResult,
+  hasJoined,
   isInvented,
   type FoundUser,
 } from './actions.ts';
@@ -35,7 +36,7 @@ const patienceMs = 60_000;
 const progressEveryMs = 1_000;
 
 /**
- * Simulates issue mutations like those of users, at a given rate, through any node. Resolves when
+ * Sends mutations like those of users, at a given rate, through any node. Resolves when
  * `count` mutations are sent or the bot is stopped.
  */
 export async function runBot(options: BotOptions): Promise<BotCounters> {
@@ -101,11 +102,8 @@ async function act(client: Client, action: Action, { known, record, signal }: Su
     record.add({ action: action.name, outcome, entity, atMs: Date.now(), ms: performance.now() - beganMs });
   try {
     const data = await client.mutate<ActionResult>(action.document, { input: action.input }, signal);
-    const created = createdId(data);
-    done('committed', created ?? aboutWhom(action));
-    if (created !== null && action.name === 'join') known.addPerson(created);
-    if (created !== null && action.name === 'post') known.addStatus(created);
-    if (action.name === 'leave') forgetWhatIsGone(action, known);
+    done('committed', createdId(data) ?? aboutWhom(action));
+    known.learn(action, data);
     if (data.result.commit.replayed) record.counters.replayed += 1;
   } catch (error) {
     if (!(error instanceof GraphError) && !signal.aborted) throw error;
@@ -122,7 +120,7 @@ function aboutWhom({ input }: Action): string | null {
   return null;
 }
 
-/** The bot, or another client, has deleted an entity. Mutations of it would be refused. */
+/** Another client has deleted an entity. Mutations of it would be refused. */
 function forgetWhatIsGone(action: Action, known: KnownGraph): void {
   for (const id of Object.values(action.input)) if (typeof id === 'string') known.forget(id);
 }
@@ -138,7 +136,7 @@ async function meetPeople(client: Client, known: KnownGraph, signal: AbortSignal
     post: __type(name: "PostStatusInput") { inputFields { name } }
   }`;
   const { randomUsers, randomStatuses, post } = await client.query<Met>(query, {}, signal);
-  for (const user of randomUsers) if (isInvented(user)) known.addPerson(user.id);
+  for (const user of randomUsers) if (isInvented(user)) known.addPerson(user.id, { hasJoined: hasJoined(user) });
   for (const { id, author } of randomStatuses) if (author !== null && isInvented(author)) known.addStatus(id);
   known.hasReplies = post?.inputFields.some(({ name }) => name === 'inReplyTo') ?? false;
 }
