@@ -60,13 +60,19 @@ test(
 
 test('`up` can be stopped while it writes the demo graph, and the next start completes the graph', async () => {
   const data = join(testFolder(), 'data');
-  const first = await startUp(data, { demo: true });
-  first.up.signal('SIGINT');
+  const { args, url } = await upArguments(data);
+  const first = new CommandProcess(args.filter((word) => word !== '--no-demo'));
+  await waitFor('the first person', async () => (await peopleAt(url).catch(() => 0)) > 0, 60_000);
+  first.signal('SIGINT');
   // The client of the demo graph would try for 30 s to reach a node.
-  await waitFor('`up` to end', () => first.up.hasEnded(), 25_000);
+  await waitFor('`up` to end', () => first.hasEnded(), 25_000);
   const next = await startUp(data, { demo: true });
-  await next.up.says('The demo graph was created');
-  expect(await peopleAt(next.url)).toBe(24);
+  // Likes are written last, and all is there when `ready` appears.
+  const counts = '{ users(first: 99) { nodes { likes { totalCount } } } statuses { totalCount } }';
+  expect(await askForData(next.url, counts)).toEqual({
+    users: { nodes: Array.from({ length: 24 }, () => ({ likes: { totalCount: 6 } })) },
+    statuses: { totalCount: 72 },
+  });
 });
 
 test('a killed recovery can be repeated', { timeout: testMsMax }, async () => {

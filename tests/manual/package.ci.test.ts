@@ -23,7 +23,7 @@ type Lists = Record<'friends' | 'likes', { readonly nodes: readonly unknown[] }>
 describePage('README.md', (page) => {
   test('the demo graph answers the query, a follower takes the mutation, and the subscription sees a failover', async () => {
     const machine = await newMachine();
-    await (await machine.up('instaface up --no-bot')).prints('The demo graph was created.');
+    await machine.up('instaface up --no-bot');
     // The order of the demo's friendships and likes varies.
     const { user } = await machine.data<{ user: Lists }>(page.take('user(handle:').replaceAll(/\(first: \d\)/g, ''));
     const { friends, likes }: Lists = JSON.parse(page.take('"totalCount": 7')).user;

@@ -28,7 +28,7 @@ const addPeople = async (_up: CommandProcess, url: string): Promise<void> => {
 
 test('a demo has the bot at each start, until it gets a schema', async () => {
   const [data, schema] = [testFolder(), join(testFolder(), 'app.graphql')];
-  expect(await run(data, [], untilBot)).toContain('The demo graph was created');
+  expect(await run(data, [], untilBot)).toMatch(/^The demo graph was created\.\nready$/m);
   expect(await run(data, [], untilBot)).not.toContain('The demo graph was created');
   writeFileSync(schema, 'extend type User { motto: String }');
   expect(await run(data, ['--schema', schema], addPeople)).not.toContain('The bot');

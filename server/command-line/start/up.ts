@@ -77,6 +77,10 @@ export async function up(command: UpCommand): Promise<void> {
   try {
     await supervisor.waitUntilReady(readyBoundMs);
     const urls = supervisor.nodes.map((node) => node.url);
+    // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
+    const wantsBot =
+      hasUsers && !isHeld && (await Promise.race([prepareDemo(command, urls, token, say), stopped.done]));
+    if (stopped.asked()) throw new Error('stopped before the start was complete');
     if (command.json) process.stdout.write(`${JSON.stringify(addressesOf(supervisor))}\n`);
     else sayReady(supervisor, command.dataFolder, pages, say);
     if (ownSchema.accounts) say(operatorHint(relative(workingFolder, command.dataFolder)));
@@ -84,10 +88,7 @@ export async function up(command: UpCommand): Promise<void> {
     for (const line of new Set(supervisor.nodes.flatMap((node) => node.rightsLoggedSince(performance.timeOrigin))))
       say(`Warning: ${line}`);
     if (command.watch ?? isWatchUsual(command)) follower.start();
-    // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
-    const wantsBot =
-      hasUsers && !isHeld && (await Promise.race([prepareDemo(command, urls, token, say), stopped.done]));
-    if (wantsBot === true && !stopped.asked()) helpers.push(startBot(urls, command.botRate, token, say));
+    if (wantsBot === true) helpers.push(startBot(urls, command.botRate, token, say));
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();
