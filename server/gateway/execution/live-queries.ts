@@ -248,7 +248,7 @@ export function hasPassingError({ errors }: Pick<ExecutionResult, 'errors'>): bo
 const digestOfText = oncePer(({ text }: JsonText) => hash('sha1', text));
 
 /** A short answer does not wait for a time slice, in which it would come after the runs of all other holders. */
-function digestOf({ data = null, errors }: ExecutionResult, client: string): MaybePromise<string> {
+export function digestOf({ data = null, errors }: ExecutionResult, client: string): MaybePromise<string> {
   const digest = (): string =>
     data instanceof JsonText && errors === undefined
       ? digestOfText(data)

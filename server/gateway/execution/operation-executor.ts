@@ -27,6 +27,7 @@ import type { StreamEvent } from '../resolvers/resolver.ts';
 import { AnswerParts, JsonText } from './answer-parts.ts';
 import { asRequestError, clientError, fittingErrors } from '../client-errors.ts';
 import { FieldMisses } from './field-misses.ts';
+import { digestOf } from './live-queries.ts';
 import { planOperation, keysFromHeader, type OperationPlan, type OperationRequest } from './operation-plan.ts';
 import type { StartedProgram } from './operation-program.ts';
 import { oversized, type ProgramResult } from './program-run.ts';
@@ -191,13 +192,21 @@ export class OperationExecutor {
       if (!(Symbol.asyncIterator in source)) return refused(source.errors ?? []);
       // The resolvers of Subscription yield only such events.
       const events = (source as AsyncIterable<StreamEvent<unknown>>)[Symbol.asyncIterator]();
+      let sentDigest = '';
       const next = async (): Promise<ExecutionResult | null> => {
         try {
-          // The last result has been sent.
-          request.memory?.resize('answer', 0);
-          const event = await events.next();
-          if (event.done === true || signal.aborted) return null;
-          return await this.execute({ ...request, atLeast: event.value.atLeast }, event.value);
+          for (;;) {
+            // The last result has been sent, or was not new.
+            request.memory?.resize('answer', 0);
+            const event = await events.next();
+            if (event.done === true || signal.aborted) return null;
+            const result = await this.execute({ ...request, atLeast: event.value.atLeast }, event.value);
+            if (event.value.isState !== true) return result;
+            const digest = await digestOf(result, request.client);
+            if (digest === sentDigest) continue;
+            sentDigest = digest;
+            return result;
+          }
         } catch (error) {
           ended.abort();
           return { errors: [clientError(error, log)] };

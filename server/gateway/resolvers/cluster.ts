@@ -159,7 +159,7 @@ async function* states({ service, signal }: OperationContext): AsyncGenerator<St
       }
       const value = latest;
       latest = null;
-      yield { value, atLeast: 0 as LogIndex };
+      yield { value, atLeast: 0 as LogIndex, isState: true };
     }
   } finally {
     stop();

@@ -75,6 +75,8 @@ export type ResolverMap = Readonly<Record<string, FieldResolvers>>;
 export interface StreamEvent<Value> {
   readonly value: Value;
   readonly atLeast: LogIndex;
+  /** It replaces the event before it, so it is sent only if its result differs. */
+  readonly isState?: true;
 }
 
 /** Thrown by the source of a subscription to end the stream. The client receives this error. */

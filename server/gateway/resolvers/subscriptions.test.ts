@@ -209,6 +209,24 @@ describe('the cluster', () => {
     await stream.return();
     expect([await last, node.watchers]).toEqual(['ended', 0]);
   });
+
+  test('is sent only when the selected fields have changed', async () => {
+    const gateway = new TestGateway();
+    const { node } = gateway;
+    const [terms, ids] = await Promise.all([
+      gateway.subscribe('subscription { cluster { term } }'),
+      gateway.subscribe('subscription { cluster { id } }'),
+    ]);
+    await Promise.all([next(terms), next(ids)]);
+    const waiting = next(terms);
+    for (const id of ['one', 'other']) {
+      node.showCluster({ ...node.cluster, id });
+      expect(await next(ids)).toEqual({ data: { cluster: { id } } });
+    }
+    node.showCluster({ ...node.cluster, term: 2 as Term });
+    expect(await waiting).toEqual({ data: { cluster: { term: 2 } } });
+    await Promise.all([terms.return(), ids.return()]);
+  });
 });
 
 const n1 = 'n1' as NodeId;
