@@ -21,7 +21,7 @@ import { checkName } from '#server/graph/json.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { stringCharactersMax } from '#server/graph/limits.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
-import { withConstraint } from './property-constraint.ts';
+import { withConstraint, withNewTexts } from './property-constraint.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import type { KnownDefinitions } from './typed/known-definitions.ts';
 
@@ -91,7 +91,7 @@ export class DeclarationReader {
     const properties = new Map<string, PropertyDeclaration>();
     for (const field of object.fields ?? []) {
       const own = withConstraint(field, this.#isProperty(field) ? this.#propertyOf(field) : null, this.#errors);
-      const property = withSearch(field, own, this.#errors);
+      const property = withSearch(field, withNewTexts(field, own, this.#errors), this.#errors);
       if (property !== null) properties.set(field.name.value, property);
     }
     const key = this.#textArgument(directive, 'key');
@@ -252,7 +252,7 @@ export class DeclarationReader {
           `${type}.${name} cannot be a ${property.kind.toLowerCase()}: only entities can have one`,
         );
       this.#refuseLong(each, property, 'it belongs to an association');
-      withSearch(each, null, this.#errors);
+      withSearch(each, withNewTexts(each, null, this.#errors), this.#errors);
       if (property !== null) properties.set(name, property);
     }
     for (const each of object.fields ?? []) this.#checkDefault(each, { type, key: null, properties });

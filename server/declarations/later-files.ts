@@ -1,7 +1,7 @@
 import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
 import type { DefinitionNode, FieldDefinitionNode, NamedTypeNode, NameNode, Source } from 'graphql';
 import { oncePer } from '#server/graph/once-per.ts';
-import { directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
+import { accessOf, directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
 import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /**
@@ -33,8 +33,13 @@ export function besideOthers(
   const takenInStore = all.filter(isEntityType).flatMap(({ name }) => (stored.has(name.value) ? name.value : []));
   const renamed = new Set([...own.filter((name) => taken.has(name)), ...takenInStore]);
   const definitions = withPrefix(later, renamed, taken.union(stored));
-  const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
-  return declaredIn(extensions).difference(neededFields).isDisjointFrom(declaredInOthers(others)) ? definitions : [];
+  const extensions = definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_EXTENSION);
+  // A rule for a built-in field must not reach a field of the app.
+  const ruled = extensions.flatMap((type) =>
+    accessOf(type).map((rule) => `${type.name.value}.${directiveText(rule, 'field')}`),
+  );
+  const names = declaredIn(extensions).union(new Set(ruled)).difference(neededFields);
+  return names.isDisjointFrom(declaredInOthers(others)) ? definitions : [];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Reads `@constraint`, which limits the values of a property, an argument or a field of an input. */
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
-import { directiveOf, directiveValue, itemOf, namedType, textsIn } from './type-nodes.ts';
+import { directiveFlag, directiveOf, directiveValue, itemOf, namedType, textsIn } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import { fileBytesMax, largePictureBytesMax, longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -23,14 +23,35 @@ export function withConstraint(
   return property && { ...property, constraint };
 }
 
+/** The arguments for the new values of an entity's property. */
+const forNewTexts = ['notBlank', 'mentionable'];
+
+/** The property with `notBlank` and `mentionable`. Null: the field is no property of an entity. */
+export function withNewTexts(
+  field: FieldDefinitionNode,
+  property: PropertyDeclaration | null,
+  errors: SchemaErrors,
+): PropertyDeclaration | null {
+  const directive = directiveOf(field, 'constraint');
+  const [isNotBlank, isMentionable] = forNewTexts.map((name) => directiveFlag(directive, name));
+  if (!isNotBlank && !isMentionable) return property;
+  if (property?.kind === 'String' && !property.list && property.values === undefined)
+    return { ...property, ...(isNotBlank && { isNotBlank }), ...(isMentionable && { isMentionable }) };
+  errors.add(field, `${field.name.value} cannot have this @constraint, since ${onlyForTexts}`);
+  return property;
+}
+
+const onlyForTexts = 'notBlank and mentionable are for a single String of an entity';
+
 /**
- * The `@constraint` of a field without its `required`. Undefined: it states nothing else. `required` is read as a `!` is,
- * so both give the same inputs and the same digest.
+ * The limits of a field's `@constraint`. Undefined: it states none. `required` is read as a `!` is, so both give the same inputs and the
+ * same digest.
  */
 export function limitsOf(field: FieldDefinitionNode): ConstDirectiveNode | undefined {
   const directive = directiveOf(field, 'constraint');
-  if (directive === undefined || directiveValue(directive, 'required') === undefined) return directive;
-  const limits = (directive.arguments ?? []).filter(({ name }) => name.value !== 'required');
+  const all = directive?.arguments ?? [];
+  const limits = all.filter(({ name }) => name.value !== 'required' && !forNewTexts.includes(name.value));
+  if (directive === undefined || limits.length === all.length) return directive;
   return limits.length === 0 ? undefined : { ...directive, arguments: limits };
 }
 
@@ -56,6 +77,7 @@ export function inputConstraintProblem(
 ): string | null {
   if (directiveValue(directive, 'required') !== undefined)
     return 'required is for properties and single associations: an input or an argument takes a !';
+  if (forNewTexts.some((flag) => directiveFlag(directive, flag))) return onlyForTexts;
   const field = { name: name.value, kind: namedType(type).name.value, list: itemOf(type) !== null };
   return problemOf(field, directive, numbersIn(directive));
 }

@@ -30,8 +30,8 @@ describe('the declarations of the schema', () => {
     const searched = { kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true };
     expect([...(user?.properties.values() ?? [])]).toEqual(
       expect.arrayContaining([
-        { name: 'handle', ...searched, isIndexed: true, constraint: { maxLength: 64 } },
-        { name: 'name', ...searched, isIndexed: true, constraint: { maxLength: 200 } },
+        { name: 'handle', ...searched, isIndexed: true, isMentionable: true, constraint: { maxLength: 64 } },
+        { name: 'name', ...searched, isIndexed: true, isNotBlank: true, constraint: { maxLength: 200 } },
         { name: 'bio', kind: 'String', list: false, required: false, defaultValue: undefined },
       ]),
     );

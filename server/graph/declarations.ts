@@ -44,6 +44,9 @@ export interface PropertyDeclaration {
   readonly defaultValue: JsonValue | undefined;
   /** The property's `@constraint`. Absent if its kind alone decides which values it may have. */
   readonly constraint?: PropertyConstraint;
+  /** The parts of `@constraint` for new values only (`evaluation/new-texts.ts`). Stored data cannot break them, so the digest lacks them. */
+  readonly isNotBlank?: boolean;
+  readonly isMentionable?: boolean;
   /** Entities are found and sorted by it (`@index`). Absent: they are not. */
   readonly isIndexed?: boolean;
   /** Entities are found by its words (`@search`). Absent: they are not. */

@@ -16,11 +16,6 @@ export function isBlank(text: string): boolean {
   return !/[^\s\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u.test(text);
 }
 
-/** The handle of a user has no spaces, because a mention ends at the first one. */
-export function allowsSpaces(type: string, property: string): boolean {
-  return type !== 'User' || property !== 'handle';
-}
-
 /** Whether a text has only visible characters, and single spaces between them. Joiners are allowed where Unicode allows them. */
 export function isKeyText(text: string): boolean {
   return text.split(' ').every(isKeyWord);

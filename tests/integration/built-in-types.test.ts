@@ -1,6 +1,6 @@
 // Goal: users and statuses have all that the engine derives for any type, and their lists can be live. Method: a whole node in this process.
 import { expect, test } from 'vitest';
-import { textAt } from '#server/gateway/testing/test-gateway.ts';
+import { textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
 import { appWith, change } from '#tests/functions/app-with-functions.ts';
 
 /** Ada and Bob are friends of Cy. Cy has posted twice, and Ada likes the first status. */
@@ -75,7 +75,7 @@ test('statuses, feeds and timelines take conditions and orders, and are counted'
 test('a sorted timeline goes on from its own cursors, and refuses those of the order of time', async () => {
   const { graph } = await startPeople();
   const page = (order: string, after: string | null) =>
-    graph.query(
+    graph.query<Data>(
       `query ($after: String) { user(handle: "cy") { timeline(first: 1, after: $after ${order}) { edges { cursor } nodes { text } } } }`,
       { after },
     );

@@ -508,7 +508,6 @@ export class OperationContext {
     command: Command,
     idempotencyKey: string | null | undefined,
   ): Promise<MutationAnswer> {
-    for (const module of this.declarations.modules ?? []) module.checkMutation?.(command.operations);
     const { reader, request, service } = this.#options;
     const reserving =
       command.operations.length > 1 && reader.memory?.reserveCommand(command.operations.reduce(withPropertyBytes, 0));

@@ -199,9 +199,7 @@ export class CalledFunctions {
   }
 
   #executeAsCaller(operations: readonly Operation[]): readonly OperationResult[] {
-    const { command, context } = this.#options;
-    if (command.isOfReader === true) throw new Refusal('FORBIDDEN', 'you may only read');
-    for (const module of context.draft.declarations.modules ?? []) module.checkMutation?.(operations);
+    if (this.#options.command.isOfReader === true) throw new Refusal('FORBIDDEN', 'you may only read');
     return this.#execute({ operations, actor: this.#presentActor() });
   }
 

@@ -11,6 +11,7 @@ import type { OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { existingEntity, type EvaluationContext } from './evaluation-context.ts';
+import { refuseNewTexts } from './new-texts.ts';
 import { nameOf, Refusal } from './refusal.ts';
 import { changeKeys, refuseTakenKeys, withStoredKeys } from './unique-keys.ts';
 import { checkEntityProperties, checkPropertiesSize } from './validate-properties.ts';
@@ -26,6 +27,8 @@ export function createEntity(
   const declaration = withImportedTexts(declarationOf(draft, type), operation);
   const given = withDefaults(operation.properties, declaration);
   const after = mergeProperties({}, withStoredKeys(declaration, given));
+  const isImported = operation.kind === 'create-entity' && operation.isIncomplete === true;
+  if (!isImported) refuseNewTexts(draft.declarations, declaration, { before: {}, after });
   refuseTakenKeys(draft, { declaration, id: null, before: null, after });
   const id = context.nextId();
   const properties = storeTexts(context, declaration, { before: {}, after });
@@ -59,6 +62,7 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: E
   checkEntityProperties({ properties: operation.properties, declaration, create: false, path: 'properties' });
   const changes = replacingNewNames(withClearedDefaults(operation.properties, declaration), declaration.properties);
   const after = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
+  refuseNewTexts(draft.declarations, declaration, { before: entity.properties, after });
   const properties = storeTexts(context, declaration, { before: entity.properties, after });
   if (hasSameTime && jsonEqual(properties, entity.properties)) return unchanged;
   checkPropertiesSize(withoutAccumulators(properties), 'properties');

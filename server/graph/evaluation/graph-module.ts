@@ -1,6 +1,6 @@
 /** How modules take part in the evaluation of commands. The hooks are pure, like the evaluation itself. */
 import type { Declarations } from '../declarations.ts';
-import type { Command, Operation, PropertyChanges } from './command.ts';
+import type { Command, PropertyChanges } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
 import type { GraphView } from './graph-view.ts';
@@ -10,8 +10,6 @@ export interface GraphModule {
   readonly operations?: Readonly<Record<string, ModuleOperation>>;
   /** Members of `graph.operator` in an app's functions, by their names. Each takes paths, and sends its operation with each as `address`. */
   readonly functionCalls?: Readonly<Record<string, FunctionCall>>;
-  /** Checks the operations of a client's mutation, at the node that was asked, and those that a function makes with its caller's rights. Throws GraphError. */
-  checkMutation?(operations: readonly Operation[]): void;
   /** Returns the command that the leader evaluates. Throws KeysMissing, or a GraphError that is not recorded in the log. */
   beforeCommand?(command: Command, view: GraphView, declarations: Declarations): Command;
   /** Adds what follows from the changes of a command, or throws Refusal. `command` null: it is a step of a large deletion. */

@@ -28,7 +28,7 @@ import {
   mergeProperties,
 } from '../json.ts';
 import { isDateTime } from '../date-time.ts';
-import { allowsSpaces, isKeyText } from '../key-text.ts';
+import { isKeyText } from '../key-text.ts';
 import { longNames } from '../long-texts.ts';
 import type { PropertyChanges } from './command.ts';
 
@@ -132,7 +132,7 @@ export function checkEntityProperties(options: {
       if (before !== undefined && jsonEqual(before, value)) continue;
       checkDeclaredValue(property, value, path);
       if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
-        checkKey(value, path, { allowsSpaces: allowsSpaces(declaration.type, property.name) });
+        checkKey(value, path, { allowsSpaces: property.isMentionable !== true });
     } catch (error) {
       throw withDetails(error, { field: propertyName(property) });
     }

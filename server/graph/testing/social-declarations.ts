@@ -13,7 +13,7 @@ import type {
 export const socialDeclarations: Declarations = {
   entities: byType([
     entity('User', 'handle', [
-      property('handle', 'String', { required: true, constraint: { maxLength: 64 } }),
+      property('handle', 'String', { required: true, isMentionable: true, constraint: { maxLength: 64 } }),
       property('name', 'String', { required: true, constraint: { maxLength: 200 } }),
       property('bio', 'String'),
       property('age', 'Int'),

@@ -32,6 +32,7 @@ async function serve() {
 test('an identity has one account, and the same address does not lead to it', async () => {
   const { begin, codeOf, data, newTicket, state, trip, operator } = await serve();
   const ticket = await newTicket();
+  expect(await codeOf(`mutation { ${signUpAs('@ada', ticket)} { name } }`)).toBe('BAD_INPUT');
   const ada = await begin(signUpAs('ada', ticket));
   expect(await data('{ myEmail }', ada)).toEqual({ myEmail: 'ada@example.org' });
   for (const handle of ['ada', 'twin'])

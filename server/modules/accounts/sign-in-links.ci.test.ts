@@ -20,6 +20,10 @@ const byEmail = {
 
 type Options = Parameters<typeof serveWithAccounts>[0];
 
+/** Only an import gives a user a handle that no mention can name. */
+const importUser = (handle: string): string => `mutation { batch(input: { allowIncomplete: true,
+  operations: [{ createEntity: { type: "User", properties: { handle: "${handle}", name: "Ada" } } }] }) { ids } }`;
+
 async function serve(options?: Options) {
   vi.setSystemTime(startMs);
   onTestFinished(() => void vi.useRealTimers());
@@ -134,8 +138,9 @@ test('an operator whose address is not confirmed gets no link', async () => {
 });
 
 test('an address signs up once, also if somebody has it as their handle or pending address', async () => {
-  const { ada, ask, codeOf, data, mailed, operator, repeatable, signUp } = await serveWithAda();
-  await signUp('new@example.org');
+  const { ada, ask, codeOf, data, mailed, operator, repeatable } = await serveWithAda();
+  await data(importUser('new@example.org'), operator);
+  await data('mutation { setAccount(name: "new@example.org", password: "another long phrase") }', operator);
   await mailed(move, ada);
   const code = await mailed(request('new@example.org'));
   expect(await codeOf(join(code, 'handle: "ada", name: "Bob"'))).toBe('CONFLICT');
@@ -247,7 +252,7 @@ test.each([
 
 test('a handle that looks like an address invites nobody', async () => {
   const { data, deliveries, operator } = await serve({ signInByLink: 'existing' });
-  await data('mutation { createUser(input: { handle: "ada@example.org", name: "Ada" }) { __typename } }', operator);
+  await data(importUser('ada@example.org'), operator);
   await data(request());
   expect(deliveries).toEqual([]);
 });

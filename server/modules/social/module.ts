@@ -1,10 +1,8 @@
 import { joined } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
-import { refuseBlankTexts } from './blank-texts.ts';
 import { friendPathResolvers } from './friend-path.ts';
 import { PeopleFunctions } from './friend-requests.ts';
 import { socialMutations } from './mutations.ts';
-import { withOwnNotices } from './own-notices.ts';
 import { socialQueries } from './queries.ts';
 import { userResolvers } from './user-fields.ts';
 
@@ -20,13 +18,11 @@ export const noSocialGraph: Module = {
 export function socialGraph({ hasAccounts }: { readonly hasAccounts: boolean }): Module {
   return {
     files: [file('social'), ...(hasAccounts ? [file('people')] : [])],
-    laterFiles: [file('declared'), file('replies'), file('notices'), ...(hasAccounts ? [file('mutes')] : [])],
+    laterFiles: ['declared', 'replies', 'notices', ...(hasAccounts ? ['mutes', 'own-notices'] : [])].map(file),
     howToLeaveOut: 'leave out the built-in users and statuses with `extend schema @noSocial`',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
-    ...(hasAccounts && { extendSchema: withOwnNotices }),
-    checkMutation: refuseBlankTexts,
     functions: (ofApp) => (hasAccounts ? new PeopleFunctions(ofApp) : ofApp),
   };
 }
