@@ -88,7 +88,8 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await checkEveryLook(page);
     await click(page, 'borrow');
     await page.getByText('If the function needs one, view as a person').waitFor();
-    await click(page, 'Run');
+    await page.getByLabel('days').press('Enter');
+    await expect.poll(() => page.getByText('This is needed.').count()).toBe(2);
     await page.getByLabel('days').fill('3');
     await expect.poll(() => page.getByText('This is needed.').count()).toBe(1);
     await click(page, 'Close');

@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import { PanelRightClose } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useConnection } from '../connection/page-client.ts';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Pending } from '../parts/states.tsx';
 import { formatCount, formatDuration, formatRate } from '../parts/format.ts';
 import { useNow } from '../parts/time.tsx';
 import { ClusterHealth } from './cluster-health.tsx';
@@ -40,7 +40,7 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
       <h1 className="unseen">Cluster</h1>
       <ClusterHealth />
       {readings.length === 0 && kind === 'waiting' ? <EmptyPanel>No node answers. Retrying.</EmptyPanel> : null}
-      {readings.length === 0 && kind !== 'waiting' ? <Skeleton rows={8} kind="line" /> : null}
+      {readings.length === 0 && kind !== 'waiting' ? <Pending rows={8} error={error} /> : null}
       {readings.length === 0 ? null : (
         <div className="cluster-body">
           <ClusterStats happened={happened} />
@@ -91,7 +91,7 @@ function DatabaseLine(): ReactNode {
 export function ClusterPanel(): ReactNode {
   const readings = useNodeReadings();
   const { traffic } = useEvents();
-  const { details } = useClusterDetails(0);
+  const { details, error } = useClusterDetails(0);
   return (
     <div className="cluster cluster-narrow">
       <div className="cluster-bar">
@@ -110,7 +110,7 @@ export function ClusterPanel(): ReactNode {
         </Link>
       </div>
       {readings.length === 0 ? (
-        <Skeleton rows={8} kind="line" />
+        <Pending rows={8} error={error} />
       ) : (
         <div className="cluster-body">
           <ClusterStats />
