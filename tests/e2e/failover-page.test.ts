@@ -192,6 +192,7 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await page.locator('.crumbs [title]').waitFor({ state: 'attached' });
     await Promise.all(suite.cluster.nodes.map((node) => node.kill()));
     await page.getByText('Not connected. You see old data').waitFor();
+    expect(await page.locator('.light-nodes > :not([data-status=unreachable])').count()).toBe(0);
     await page.getByRole('button', { name: 'Surprise me' }).click();
     await page.getByText('No node of the cluster answered.').first().waitFor();
     expect(await axeViolations(page)).toEqual([]);

@@ -1,11 +1,13 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
+import { useConnection } from '../connection/page-client.ts';
 import { useMedia } from '../parts/window.ts';
 import { useNodeReadings } from './telemetry/cluster-feed.ts';
 
 /** One mark for each node, the leader filled. Opens the cluster: beside the page, or on its own page where there is no space. */
 export function ClusterLight({ children }: { readonly children?: ReactNode }): ReactNode {
   const readings = useNodeReadings();
+  const isLive = useConnection().kind === 'live';
   const isWide = useMedia('(min-width: 1200px)');
   const names = children === undefined ? { 'aria-label': 'Show the cluster', title: 'Show the cluster' } : {};
   return (
@@ -19,7 +21,7 @@ export function ClusterLight({ children }: { readonly children?: ReactNode }): R
     >
       <span className="light-nodes">
         {readings.map(({ node, status }) => (
-          <span key={node.id} data-status={status} />
+          <span key={node.id} data-status={isLive ? status : 'unreachable'} />
         ))}
       </span>
       {children}
