@@ -27,6 +27,10 @@ describeWithService('paths between people', findChromium(), (chromium: ChromiumS
     await expect.poll(steps).toEqual([grace, ada, radia].map((id) => `/u/${id}`));
     expect(await axeViolations(page)).toEqual([]);
     await page.setViewportSize({ width: 390, height: 844 });
+    const rename = `mutation { updateUser(input: { id: "${radia}", name: "Radia Joy McLaughlin" }) { user { id } } }`;
+    await askForData(String(suite.cluster.urls[1]), rename);
+    await page.reload();
+    await links.getByText('McLaughlin').waitFor();
     const names = links.locator('.person-name');
     expect(await names.evaluateAll((all) => all.filter((name) => name.scrollWidth > name.clientWidth).length)).toBe(0);
     await page.getByRole('link', { name: 'Swap' }).click();

@@ -11,5 +11,6 @@ export function guardDoubleClicks(): void {
     event.preventDefault();
     event.stopPropagation();
   };
-  addEventListener('click', check, { capture: true });
+  // Pressing the button would already move the focus, and select a word.
+  for (const type of ['mousedown', 'click'] as const) addEventListener(type, check, { capture: true });
 }
