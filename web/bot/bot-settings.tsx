@@ -1,11 +1,12 @@
-import { useId, useState, useEffect, type FormEvent, type ReactNode } from 'react';
+import { useId, useEffect, type FormEvent, type ReactNode } from 'react';
 import { useMay } from '../connection/token.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
 import { formatShare } from '../parts/format.ts';
 import { OperatorNote } from '../parts/operator-note.tsx';
 import { SetBotDocument, type SetBotInput, type BotQuery } from '../generated/later/graphql.ts';
-import { urqlClient } from '../connection/page-client.ts';
-import { showFailure } from '../parts/toasts.ts';
+import { graph } from '../connection/page-client.ts';
+import { Problem } from '../parts/states.tsx';
+import { useAction } from '../parts/use-action.ts';
 import { browserStorage } from '../parts/stored.ts';
 
 const STORAGE_KEY = 'instaface.bot-rate';
@@ -23,32 +24,28 @@ interface BotSettingsProps {
 /** The settings of the bot. Fields that the reader has not edited follow changes made elsewhere. */
 export function BotSettings({ settings, onApplied }: BotSettingsProps): ReactNode {
   const written = useObservable(edited);
-  const [isBusy, setBusy] = useState(false);
-  const problemId = useId();
+  const action = useAction();
   const draft = { ...draftOf(settings), ...written };
   const changes = changesOf(draft, settings);
   const problem = problemOf(draft);
   const mayOperate = useMay('operate');
-  const mayApply = mayOperate && changes !== null && problem === null && !isBusy;
-  const apply = async (event: FormEvent): Promise<void> => {
+  const mayApply = mayOperate && changes !== null && problem === null && !action.isSending;
+  const setBot = async (input: SetBotInput): Promise<void> => {
+    if ((await graph.mutate(SetBotDocument, { input })).setBot === null) throw new Error('No bot is running.');
+    onApplied();
+  };
+  const apply = (event: FormEvent): void => {
     event.preventDefault();
-    if (!mayApply) return;
-    setBusy(true);
-    if (await setBot(changes, onApplied)) edited.set(null);
-    setBusy(false);
+    if (mayApply) action.run(() => setBot(changes).then(() => edited.set(null)));
   };
   const acts = settings.rate > 0;
   const resumedRate = useResumedRate(settings.rate, problem === null ? draft.rate : 0);
-  const toggle = (): void => void setBot({ rate: acts ? 0 : resumedRate }, onApplied);
+  const toggle = (): void => action.run(() => setBot({ rate: acts ? 0 : resumedRate }));
   return (
     <section aria-labelledby="bot-settings">
       <h2 id="bot-settings">Settings</h2>
       <OperatorNote what="change the bot" />
-      <form
-        className="bot-form"
-        onSubmit={(event) => void apply(event)}
-        aria-describedby={problem === null ? undefined : problemId}
-      >
+      <form className="bot-form" onSubmit={apply}>
         <div className="bot-toggle">
           <button
             type="button"
@@ -64,11 +61,7 @@ export function BotSettings({ settings, onApplied }: BotSettingsProps): ReactNod
           <span className="faint">{acts ? 'Running' : `Paused. It resumes at ${resumedRate} a second.`}</span>
         </div>
         <Fields draft={draft} onChange={(change) => edited.set({ ...written, ...change })} />
-        {problem === null ? null : (
-          <p id={problemId} role="alert" className="problem">
-            {problem}
-          </p>
-        )}
+        <Problem text={problem ?? action.problem} />
         <div className="buttons">
           {/* Not `disabled`: a button that becomes disabled when it is pressed loses the focus. */}
           <button type="submit" className="button button-primary" aria-disabled={!mayApply}>
@@ -192,15 +185,3 @@ export function problemOf({ rate, seed, mix }: BotDraft): string | null {
 }
 
 export type Bot = NonNullable<BotQuery['bot']>;
-
-/** Resolves to whether the settings were applied. */
-async function setBot(input: SetBotInput, onApplied: () => void): Promise<boolean> {
-  const { data, error } = await urqlClient.mutation(SetBotDocument, { input });
-  if (error === undefined && data?.setBot) {
-    onApplied();
-    return true;
-  }
-  const retry = (): void => void setBot(input, onApplied);
-  showFailure('Settings not applied.', { error, otherwise: 'No bot is running.', retry });
-  return false;
-}

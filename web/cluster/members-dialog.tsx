@@ -9,7 +9,7 @@ import {
   RemoveNodeDocument,
   TransferLeadershipDocument,
 } from '../generated/later/graphql.ts';
-import { ActionForm } from '../parts/form-parts.tsx';
+import { ActionForm, Field } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { useAction } from '../parts/use-action.ts';
 import { useUnsaved } from '../parts/unsaved.tsx';
@@ -146,21 +146,17 @@ function NewMemberForm({ isBusy, onAct }: Omit<MemberProps, 'reading'>): ReactNo
     });
   };
   const field = (name: 'id' | 'peerUrl' | 'publicUrl', label: string, example: string): ReactNode => (
-    <label>
-      {label}
-      <input
-        type="text"
-        required
-        autoComplete="off"
-        spellCheck={false}
-        placeholder={example}
-        value={fields[name]}
-        onChange={(event) => write({ [name]: event.target.value })}
-      />
-    </label>
+    <Field
+      label={label}
+      autoComplete="off"
+      spellCheck={false}
+      placeholder={example}
+      value={fields[name]}
+      onWrite={(text) => write({ [name]: text })}
+    />
   );
   return (
-    <form className="members-form" aria-label="Add a node" aria-describedby={hintId} onSubmit={submit}>
+    <form className="edit members-form" aria-label="Add a node" aria-describedby={hintId} onSubmit={submit}>
       <h3>Add a node</h3>
       <p id={hintId} className="faint">
         Start the node, with an empty data folder, before or after adding it.

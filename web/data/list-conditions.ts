@@ -56,6 +56,8 @@ function operatorsFor({ type, values }: Written): readonly Operator[] {
   return [...ofText, 'eq', 'not', 'in', ...compared, 'empty', 'set'];
 }
 
+const unconstrained = { min: null, max: null, minLength: null, maxLength: null, maxItems: null, defaultValue: null };
+
 const time: Omit<Property, 'name' | 'input'> = {
   description: null,
   type: 'DateTime',
@@ -66,12 +68,7 @@ const time: Omit<Property, 'name' | 'input'> = {
   isIndexed: true,
   isGuarded: false,
   isComputed: false,
-  defaultValue: null,
-  min: null,
-  max: null,
-  minLength: null,
-  maxLength: null,
-  maxItems: null,
+  ...unconstrained,
 };
 
 /** The properties by which lists are filtered and sorted, and the times that every entity has. */
@@ -151,8 +148,7 @@ function filterOf({ property, association }: ConditionField, operator: Operator,
 
 /** How the value of a condition is written. The constraint is for stored values only: others may be compared with them. */
 export function comparedBy(property: Property, operator: Operator): Property {
-  const none = { min: null, max: null, minLength: null, maxLength: null, maxItems: null, defaultValue: null };
-  return { ...property, ...none, isRequired: true, isList: operator === 'in' };
+  return { ...property, ...unconstrained, isRequired: true, isList: operator === 'in' };
 }
 
 /** The argument `orderBy`; undefined: the latest first. Entities without a value come last in both directions. */

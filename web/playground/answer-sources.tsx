@@ -5,6 +5,7 @@ import { readAnswer } from '../connection/answers.ts';
 import { countOf, formatCount, formatMs } from '../parts/format.ts';
 import { Problem } from '../parts/states.tsx';
 import { ListPlans } from './list-plans.tsx';
+import { TableHead } from '../parts/table-head.tsx';
 
 /** The first error of the answer. GraphiQL's table shows only the data. */
 export function TableError(): ReactNode {
@@ -37,13 +38,7 @@ export function AnswerSources(): ReactNode {
 function Misses({ misses }: { readonly misses: readonly FieldMiss[] }): ReactNode {
   return (
     <table aria-label="What memory could not answer">
-      <thead>
-        <tr>
-          <th scope="col">Field</th>
-          <th scope="col">Asked</th>
-          <th scope="col">Why</th>
-        </tr>
-      </thead>
+      <TableHead of={['Field', 'Asked', 'Why']} />
       <tbody>
         {misses.map(({ field, line, asked, reason, count }, position) => (
           <tr key={position}>

@@ -9,8 +9,8 @@ import { TypeLink, useDocExplorer } from '@graphiql/plugin-doc-explorer';
 import { PanelHeader, useGraphiQL } from '@graphiql/react';
 import type { GraphQLObjectType } from 'graphql';
 import type { ReactNode } from 'react';
-import { useSteadyQuery } from '../connection/steady-query.ts';
-import { AppNamesDocument } from '../generated/later/graphql.ts';
+import { useApp } from '../data/app/use-app.ts';
+import { useEntityTypes } from '../data/use-entity-types.ts';
 import { isOwnType } from '../social/use-declared.ts';
 
 /** GraphiQL's documentation with another first page. It is changed in place: GraphiQL's store and shortcut work only with this very object. */
@@ -20,10 +20,10 @@ export const appDocs = Object.assign(DOC_EXPLORER_PLUGIN, { content: AppDocs });
 function AppDocs(): ReactNode {
   const schema = useGraphiQL((state) => (state.fetchError ? null : state.schema));
   const isFirstPage = useDocExplorer().length === 1;
-  const [{ data, error }] = useSteadyQuery({ query: AppNamesDocument, requestPolicy: 'cache-and-network' });
-  if (data === undefined && error === undefined) return null;
-  if (!schema || !isFirstPage || data === undefined) return <DocExplorer />;
-  const { entityTypes, jobType, queries, mutations } = data.declared;
+  const { types: entityTypes, isReady, error } = useEntityTypes();
+  const { jobType, queries, mutations } = useApp();
+  if (!isReady && error === undefined) return null;
+  if (!schema || !isFirstPage || !isReady) return <DocExplorer />;
   const listed = entityTypes.filter(({ type }) => type !== jobType);
   const types = [...listed.filter(isOwnType), ...listed.filter((type) => !isOwnType(type))];
   const [query, mutation] = [schema.getQueryType(), schema.getMutationType()];

@@ -1,6 +1,7 @@
 import { Fragment, type ReactNode } from 'react';
 import type { PlanOfList } from '#schema/response-report.ts';
 import { countOf, formatCount } from '../parts/format.ts';
+import { TableHead } from '../parts/table-head.tsx';
 
 interface Props {
   readonly plans: readonly PlanOfList[];
@@ -13,15 +14,7 @@ export function ListPlans({ plans, leftOut }: Props): ReactNode {
   return (
     <>
       <table className="list-plans" aria-label="The plans of the lists">
-        <thead>
-          <tr>
-            {['List', 'Wanted', 'Rules', 'Source', 'Steps'].map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead of={['List', 'Wanted', 'Rules', 'Source', 'Steps']} />
         <tbody>
           {plans.map((plan, position) => (
             <Plan key={position} plan={plan} />

@@ -1,50 +1,39 @@
-import { useEffect, useState, type ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
+import { useLive } from '#server/client/react.ts';
 import { SignInForm } from '../account/account-dialog.tsx';
 import { arrival, setArrival } from '../account/arrival.ts';
 import { SignInLinkForm } from '../account/link-forms.tsx';
 import { BackFromProvider } from '../account/open-id.tsx';
-import { retryWaitMs } from '../connection/failure.ts';
-import { connection, graph, useConnection } from '../connection/page-client.ts';
+import { graph } from '../connection/page-client.ts';
 import { signsInByLink, useHasAccounts } from '../connection/session.ts';
 import { currentToken, ownRole, tokenNeed } from '../connection/token.ts';
 import { useObservable } from '../parts/observable.ts';
 import { Problem } from '../parts/states.tsx';
+import { useNow } from '../parts/time.tsx';
 import { ToastList } from './toast-list.tsx';
 import { SignIn, TokenForm } from './token-dialog.tsx';
 
 /** Replaces the whole page for everybody who is no operator, where the app has its own pages. */
 export function OperatorSignIn(): ReactNode {
   const [role, need, isOfAccounts] = [useObservable(ownRole), useObservable(tokenNeed), useHasAccounts()];
-  const retries = useRetries();
-  if (role === null && need === 'none')
-    return (
-      <main className="sign-in">
-        <p className="faint">Connecting…</p>
-        {retries > 1 && <Problem text="No node answers yet. A proxy must let WebSockets through." />}
-      </main>
-    );
+  if (role === null && need === 'none') return <Connecting />;
   return <SignIn>{isOfAccounts && currentToken() === null ? <AccountSignIn /> : <TokenForm />}</SignIn>;
 }
 
-/** The client connects again only while something is live, and nothing is on this page. Returns how often it has tried. */
-function useRetries(): number {
-  const state = useConnection();
-  const [retries, setRetries] = useState(0);
-  useEffect(() => {
-    if (state.kind !== 'idle') return undefined;
-    const timer = setTimeout(
-      () => {
-        setRetries(retries + 1);
-        connection.retryNow();
-      },
-      Math.min(retryWaitMs(retries), RETRY_WAIT_MS_MAX),
-    );
-    return () => clearTimeout(timer);
-  }, [state, retries]);
-  return retries;
-}
+/** After this time without a connection, the page names the usual cause. */
+const HINT_AFTER_MS = 3_000;
 
-const RETRY_WAIT_MS_MAX = 5_000;
+function Connecting(): ReactNode {
+  // The client connects again only while something is live.
+  useLive(graph, '{ __typename }');
+  const isLate = useNow(true, 1_000) - performance.timeOrigin > HINT_AFTER_MS;
+  return (
+    <main className="sign-in">
+      <p className="faint">Connecting…</p>
+      {isLate && <Problem text="No node answers yet. A proxy must let WebSockets through." />}
+    </main>
+  );
+}
 
 const FORMS = { 'a password': <SignInForm />, 'a mailed link': <SignInLinkForm />, 'a token': <TokenForm /> };
 

@@ -4,6 +4,7 @@ import type { NodeReading } from '../telemetry/cluster-reading.ts';
 import type { LinkReading } from '../telemetry/link-reading.ts';
 import { linkKey } from '../telemetry/telemetry-store.ts';
 import { LinkSwitch } from './switches.tsx';
+import { TableHead } from '../../parts/table-head.tsx';
 
 export interface NodeDetailProps {
   readonly reading: NodeReading | null;
@@ -44,19 +45,7 @@ export function NodeDetail({ reading, isChosen, links, loads }: NodeDetailProps)
         <Fact name="URL">{node.publicUrl.replace(/^https?:\/\//, '')}</Fact>
       </dl>
       <table className="node-links" hidden={others.length === 0}>
-        <thead>
-          <tr>
-            <th scope="col">Link</th>
-            <th scope="col" className="number">
-              Latency, ms
-            </th>
-            <th scope="col" className="number">
-              Sent/s
-            </th>
-            <th scope="col">Outgoing</th>
-            <th scope="col">Incoming</th>
-          </tr>
-        </thead>
+        <TableHead of={['Link', ['Latency, ms', 'number'], ['Sent/s', 'number'], 'Outgoing', 'Incoming']} />
         <tbody>
           {others.map((link) => (
             <tr key={link.to}>

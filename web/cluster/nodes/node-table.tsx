@@ -5,6 +5,7 @@ import { OperatorNote } from '../../parts/operator-note.tsx';
 import { useAnsweringNode } from '../telemetry/cluster-feed.ts';
 import { hitRateOf, type NodeReading } from '../telemetry/cluster-reading.ts';
 import { PlugSwitch } from './switches.tsx';
+import { TableHead } from '../../parts/table-head.tsx';
 
 export interface NodeTableProps {
   readonly readings: readonly NodeReading[];
@@ -33,20 +34,14 @@ export function NodeTable({ readings, selected = null }: NodeTableProps): ReactN
   return (
     <div className="node-list">
       <table className="node-table">
-        <thead>
-          <tr>
-            <th scope="col">Node</th>
-            <th scope="col">Role</th>
-            {STATS.map(({ name, isWide }) => (
-              <th key={name} scope="col" className={isWide ? 'number wide-only' : 'number'}>
-                {name}
-              </th>
-            ))}
-            <th scope="col" className="number">
-              Plugged in
-            </th>
-          </tr>
-        </thead>
+        <TableHead
+          of={[
+            'Node',
+            'Role',
+            ...STATS.map(({ name, isWide }) => [name, isWide ? 'number wide-only' : 'number'] as const),
+            ['Plugged in', 'number'],
+          ]}
+        />
         <tbody>
           {readings.map((reading) => (
             <Row key={reading.node.id} reading={reading} isSelected={reading.node.id === selected} />

@@ -2,6 +2,7 @@ import type { ReactNode } from 'react';
 import { formatCount, formatRate } from '../../parts/format.ts';
 import type { ClusterDetails } from '../telemetry/cluster-details.ts';
 import type { NodeReading } from '../telemetry/cluster-reading.ts';
+import { TableHead } from '../../parts/table-head.tsx';
 
 type Usage = NonNullable<ClusterDetails['nodes'][number]['usage']>;
 
@@ -26,16 +27,7 @@ export function UsageTable(props: {
     <section aria-labelledby="usage">
       <h2 id="usage">What each node uses</h2>
       <table className="node-table usage-table">
-        <thead>
-          <tr>
-            <th scope="col">Node</th>
-            {Object.keys(COLUMNS).map((name) => (
-              <th key={name} scope="col" className="number">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead of={['Node', ...Object.keys(COLUMNS).map((name) => [name, 'number'] as const)]} />
         <tbody className="figure">
           {props.readings.map(({ node: { id, reachable } }) => {
             const usage = reachable ? usages.get(id) : undefined;
