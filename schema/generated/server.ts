@@ -663,7 +663,7 @@ export type CreateUserInput = {
   readonly bio?: InputMaybe<Scalars['String']['input']>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<ReadonlyArray<Scalars['ID']['input']>>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle: Scalars['String']['input'];
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
@@ -2504,7 +2504,7 @@ export type StringFilter = {
 export type Subscription = {
   /** Associations that are added to, changed in or removed from the lists of these entities, in the order of their commits. After a reconnection a change may arrive twice. */
   readonly associationsChanged: AssociationChange;
-  /** The state of the cluster, first as a whole and then at each change, at most ten times a second. */
+  /** The state of the cluster: at once, and then whenever the selected fields change, at most ten times a second. */
   readonly cluster: Cluster;
   /**
    * The events of all nodes: roles, votes, messages, commits, cache activity. Frequent events are summarized once a second. The events of
@@ -2528,6 +2528,12 @@ export type SubscriptionAssociationsChangedArgs = {
   from: ReadonlyArray<Scalars['ID']['input']>;
   fromCommit?: InputMaybe<Scalars['LogIndex']['input']>;
   types?: InputMaybe<ReadonlyArray<Scalars['String']['input']>>;
+};
+
+
+/** The state of the cluster: at once, and then whenever the selected fields change, at most ten times a second. */
+export type SubscriptionClusterArgs = {
+  throttle?: Scalars['Int']['input'];
 };
 
 
@@ -2850,7 +2856,7 @@ export type UpdateUserInput = {
   readonly bio?: InputMaybe<Scalars['String']['input']>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<AssociationListChanges>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle?: InputMaybe<Scalars['String']['input']>;
   /** The User. */
   readonly id: Scalars['ID']['input'];
@@ -2898,7 +2904,7 @@ export type User = Entity & Node & {
   readonly friendsAggregate: Maybe<UserAggregate>;
   /** The friendship between this user and another user. Null if they are not friends. */
   readonly friendship: Maybe<UserEdge>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle: Scalars['String']['output'];
   /** An opaque id. Its format may change. */
   readonly id: Scalars['ID']['output'];
@@ -3143,7 +3149,7 @@ export type UserChanges = {
   readonly bio?: InputMaybe<Scalars['String']['input']>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<AssociationListChanges>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle?: InputMaybe<Scalars['String']['input']>;
   /** The statuses that this user likes, the latest like first. */
   readonly likes?: InputMaybe<AssociationListChanges>;
@@ -3198,7 +3204,7 @@ export type UserFilter = {
   readonly feed?: InputMaybe<StatusListFilter>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends?: InputMaybe<UserListFilter>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle?: InputMaybe<StringFilter>;
   /** The id. */
   readonly id?: InputMaybe<IdFilter>;
@@ -3230,7 +3236,7 @@ export type UserListFilter = {
 export type UserOrder = {
   /** When the entity was created. */
   readonly createdAt?: InputMaybe<SortDirection>;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   readonly handle?: InputMaybe<SortDirection>;
   /** The displayed name, which is not blank. */
   readonly name?: InputMaybe<SortDirection>;

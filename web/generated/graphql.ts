@@ -140,7 +140,7 @@ export type UserFilter = {
   feed?: StatusListFilter | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: UserListFilter | null | undefined;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   handle?: StringFilter | null | undefined;
   /** The id. */
   id?: IdFilter | null | undefined;
@@ -168,7 +168,9 @@ export type UserListFilter = {
   some?: UserFilter | null | undefined;
 };
 
-export type ClusterStateSubscriptionVariables = Exact<{ [key: string]: never; }>;
+export type ClusterStateSubscriptionVariables = Exact<{
+  throttle: number;
+}>;
 
 
 export type ClusterStateSubscription = { cluster: { id: string, term: number, hasQuorum: boolean, commitIndex: string, leader: { id: string } | null, nodes: Array<{ id: string, publicUrl: string, role: Role, voter: boolean, term: number, votedFor: string | null, knownLeader: string | null, firstIndex: string, lastIndex: string, commitIndex: string, appliedIndex: string, plugged: boolean, repairing: boolean, reachable: boolean, uptimeSeconds: number, cache: { entries: number, hits: number, misses: number, hitRate: number } }>, links: Array<{ from: string, to: string, connected: boolean, roundTripMs: number | null, matchIndex: string | null }>, database: { kind: string, available: boolean, materializedIndex: string, behind: number }, commits: { mutationsPerSecond: number, p50Ms: number | null, p99Ms: number | null } } };
@@ -405,8 +407,8 @@ export const PersonHeadFragmentDoc = gql`
 }
     ` as unknown as DocumentNode<PersonHeadFragment, unknown>;
 export const ClusterStateDocument = gql`
-    subscription ClusterState {
-  cluster {
+    subscription ClusterState($throttle: Int!) {
+  cluster(throttle: $throttle) {
     id
     term
     hasQuorum

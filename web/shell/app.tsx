@@ -52,7 +52,7 @@ function Frame(): ReactNode {
   const isData = path.startsWith('/data');
   const isSettings = path === '/settings';
   const showsMonitor = isWide && !isClusterPage && !isPlayground && monitor === 'ring';
-  useClusterFeed();
+  useClusterFeed(isClusterPage || showsMonitor);
   useKeyboard();
   useChosenNode(via);
   useFocusOnNewPage(path);

@@ -2,6 +2,7 @@
  * The cluster as the answering node sees it, and the mutations with which operators change and test it.
  * None of this reads the graph.
  */
+import { setTimeout as pause } from 'node:timers/promises';
 import type {
   ClusterNodeLogArgs,
   MutationAddNodeArgs,
@@ -11,6 +12,7 @@ import type {
   MutationSetLinkArgs,
   MutationSetPluggedArgs,
   MutationTransferLeadershipArgs,
+  SubscriptionClusterArgs,
   SubscriptionClusterEventsArgs,
 } from '#schema/generated/server.ts';
 import type {
@@ -31,6 +33,7 @@ import { StreamEnd, type Resolver, type ResolverMap, type StreamEvent, withTrait
 
 /** How many of the newest log entries of a node an answer may hold. */
 const logEntriesMax = 1_000;
+const throttleMsMax = 60_000;
 /** The stats before and after a query would show how many hidden entities it has met. */
 const hiddenCache: CacheReport = { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0 };
 
@@ -72,7 +75,11 @@ export const clusterResolvers: ResolverMap = {
     ),
   },
   Subscription: {
-    cluster: withTraits({ readsGraph: false }, (_, _args, context) => states(context)),
+    cluster: withTraits({ readsGraph: false }, (_, { throttle = 0 }: SubscriptionClusterArgs, context) => {
+      if (throttle < 0 || throttle > throttleMsMax)
+        throw new GraphError('BAD_INPUT', `throttle must be from 0 to ${throttleMsMax}, not ${throttle}`);
+      return states(context, throttle);
+    }),
     clusterEvents: withTraits(
       { readsGraph: false },
       (_, { after, kinds }: SubscriptionClusterEventsArgs, { service, signal, isRestricted }) => {
@@ -142,7 +149,10 @@ function nodeNamed(id: string | null, { members }: ClusterState) {
 }
 
 /** Yields the current state, then the latest one after each change. A slow client skips those in between, so nothing accumulates. */
-async function* states({ service, signal }: OperationContext): AsyncGenerator<StreamEvent<ClusterState>> {
+async function* states(
+  { service, signal }: OperationContext,
+  restMs: number,
+): AsyncGenerator<StreamEvent<ClusterState>> {
   let latest: ClusterState | null = service.clusterState();
   let wake: () => void = () => {};
   const stop = service.watchCluster((state) => {
@@ -160,6 +170,8 @@ async function* states({ service, signal }: OperationContext): AsyncGenerator<St
       const value = latest;
       latest = null;
       yield { value, atLeast: 0 as LogIndex, isState: true };
+      // It ends early, without an error, if the stream ends.
+      if (restMs > 0) await pause(restMs, undefined, { signal }).catch(() => undefined);
     }
   } finally {
     stop();

@@ -210,6 +210,20 @@ describe('the cluster', () => {
     expect([await last, node.watchers]).toEqual(['ended', 0]);
   });
 
+  test('is sent at most as often as its throttle says, which has a limit', async () => {
+    const gateway = new TestGateway();
+    const { node } = gateway;
+    const stream = await gateway.subscribe('subscription { cluster(throttle: 200) { term } }');
+    const fromMs = performance.now();
+    await next(stream);
+    node.showCluster({ ...node.cluster, term: 2 as Term });
+    expect(await next(stream)).toEqual({ data: { cluster: { term: 2 } } });
+    expect(performance.now() - fromMs).toBeGreaterThan(190);
+    await stream.return();
+    const tooSlow = gateway.subscribe('subscription { cluster(throttle: 60001) { term } }').then(next);
+    expect(JSON.stringify(await tooSlow.catch(String))).toContain('throttle must be from 0 to 60000');
+  });
+
   test('is sent only when the selected fields have changed', async () => {
     const gateway = new TestGateway();
     const { node } = gateway;

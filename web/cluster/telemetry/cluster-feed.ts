@@ -15,12 +15,15 @@ export const telemetry = new TelemetryStore({
 /** The last node that the page was connected to while it took part in the cluster. */
 export const lastWell: { id: string | null } = { id: null };
 
-/** Subscribes to the state of the cluster while the component is mounted. */
-export function useClusterFeed(): void {
+/** Most pages only tell whether the nodes are well. Ten states a second would cost a node more than all their live queries. */
+const UNWATCHED_EVERY_MS = 1_000;
+
+/** Subscribes to the state of the cluster while the component is mounted. `isWatched`: the page shows the cluster. */
+export function useClusterFeed(isWatched: boolean): void {
   useEffect(
     () =>
       graph.watch(
-        { query: ClusterStateDocument },
+        { query: ClusterStateDocument, variables: { throttle: isWatched ? 0 : UNWATCHED_EVERY_MS } },
         {
           next: (result) => {
             const cluster = (result.data as ClusterStateSubscription | null | undefined)?.cluster;
@@ -36,7 +39,7 @@ export function useClusterFeed(): void {
           complete: () => undefined,
         },
       ),
-    [],
+    [isWatched],
   );
 }
 

@@ -165,7 +165,7 @@ export type CreateUserInput = {
   bio?: string | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: Array<string> | null | undefined;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   handle: string;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   idempotencyKey?: string | null | undefined;
@@ -405,7 +405,7 @@ export type UpdateUserInput = {
   bio?: string | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: AssociationListChanges | null | undefined;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   handle?: string | null | undefined;
   /** The User. */
   id: string;
@@ -435,7 +435,7 @@ export type UserFilter = {
   feed?: StatusListFilter | null | undefined;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   friends?: UserListFilter | null | undefined;
-  /** A unique name by which others find this user. */
+  /** A unique name by which others find and mention this user. */
   handle?: StringFilter | null | undefined;
   /** The id. */
   id?: IdFilter | null | undefined;
@@ -480,12 +480,7 @@ export type CommitNoteFragment = { index: string, term: number, leader: string, 
 export type AppQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type AppQuery = { declared: { social: boolean, jobType: string | null, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
-
-export type AppNamesQueryVariables = Exact<{ [key: string]: never; }>;
-
-
-export type AppNamesQuery = { declared: { jobType: string | null, queries: Array<string>, mutations: Array<{ name: string }>, entityTypes: Array<{ type: string, singular: string, plural: string, search: string | null, aggregate: string, create: string, update: string, delete: string }> } };
+export type AppQuery = { declared: { social: boolean, jobType: string | null, queries: Array<string>, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
 
 export type FunctionLogQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -1030,6 +1025,7 @@ export const AppDocument = gql`
       property
     }
     jobType
+    queries
     mutations {
       name
       description
@@ -1044,27 +1040,6 @@ export const AppDocument = gql`
   }
 }
     ${PropertyOfTypeFragmentDoc}` as unknown as DocumentNode<AppQuery, AppQueryVariables>;
-export const AppNamesDocument = gql`
-    query AppNames {
-  declared {
-    jobType
-    queries
-    mutations {
-      name
-    }
-    entityTypes {
-      type
-      singular
-      plural
-      search
-      aggregate
-      create
-      update
-      delete
-    }
-  }
-}
-    ` as unknown as DocumentNode<AppNamesQuery, AppNamesQueryVariables>;
 export const FunctionLogDocument = gql`
     query FunctionLog {
   declared {
