@@ -8,6 +8,7 @@ import type { Channel, Payload } from '#consensus/transport/links.ts';
 import { searchIndexes, type UsedIndexes } from '#server/cache/indexes/used-indexes.ts';
 import { cacheBaseOf } from '#server/config/memory.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { OnCommand } from './leader/leader-queue.ts';
 import type { LeaderTask } from './leader/background-work.ts';
@@ -75,6 +76,7 @@ export class InstafaceNode implements NodeService {
   readonly #feeds = new Map<ReadViewFeed, Thread>();
   readonly #shared = new SharedEntries();
   readonly #warningPauses = new LogPauses();
+  readonly #stateOf = oncePer(() => this.clusterState());
 
   // What one part does alone.
   readonly openRead: NodeService['openRead'] = (options) => this.#parts.readView.openRead(options);
@@ -237,7 +239,7 @@ export class InstafaceNode implements NodeService {
   }
 
   watchCluster(listener: (state: ClusterState) => void): () => void {
-    return this.#parts.monitor.watch(() => listener(this.clusterState()));
+    return this.#parts.monitor.watch((round) => listener(this.#stateOf(round)));
   }
 
   clusterEvents(options: ClusterEventsOptions): AsyncIterable<FeedEvent> {

@@ -72,9 +72,9 @@ export async function run(): Promise<readonly BenchRow[]> {
 }
 
 async function peopleAt(url: string): Promise<readonly Person[] | null> {
-  const query = `{ users(first: ${pages}) { nodes { id handle } } }`;
-  const { nodes } = (await askForData<{ users: { nodes: readonly Person[] } }>(url, query)).users;
-  return nodes.length === pages ? nodes : null;
+  const query = `{ randomUsers(count: ${pages}) { id handle } }`;
+  const { randomUsers } = await askForData<{ randomUsers: readonly Person[] }>(url, query);
+  return randomUsers.length === pages ? randomUsers : null;
 }
 
 async function coresOf(pid: number, onStart?: () => void): Promise<number> {

@@ -239,6 +239,7 @@ export type PersonTimelineQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -252,6 +253,7 @@ export type PersonLikesQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -276,6 +278,7 @@ export type RecentStatusesQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -290,6 +293,7 @@ export type PersonFeedQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -514,7 +518,7 @@ export const PersonByHandleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonByHandleQuery, PersonByHandleQueryVariables>;
 export const PersonTimelineDocument = gql`
-    query PersonTimeline($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query PersonTimeline($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   user(id: $id) {
     timeline(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -539,7 +543,7 @@ ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonTimelineQuery, PersonTimelineQueryVariables>;
 export const PersonLikesDocument = gql`
-    query PersonLikes($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query PersonLikes($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   user(id: $id) {
     likes(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -571,7 +575,7 @@ export const AvoidedPeopleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<AvoidedPeopleQuery, AvoidedPeopleQueryVariables>;
 export const RecentStatusesDocument = gql`
-    query RecentStatuses($reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query RecentStatuses($reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   statuses(
     where: $heard
     first: $first
@@ -594,7 +598,7 @@ ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
 export const PersonFeedDocument = gql`
-    query PersonFeed($id: ID!, $reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query PersonFeed($id: ID!, $reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   user(id: $id) {
     feed(where: $heard, first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -615,7 +619,7 @@ ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;
 export const MostConnectedDocument = gql`
-    query MostConnected @live(throttle: 1000) {
+    query MostConnected @live(throttle: 2000) {
   mostConnected(first: 10) {
     ...PersonLine
     friends {

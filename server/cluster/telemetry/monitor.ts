@@ -40,7 +40,7 @@ interface ReceivedReport {
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #received = new Map<NodeId, ReceivedReport>();
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<(round: object) => void>();
   #cancelTick: () => void = () => undefined;
   #cancelFlush: (() => void) | null = null;
   #lastFlushMs = Number.NEGATIVE_INFINITY;
@@ -89,8 +89,11 @@ export class Monitor {
     if (!this.#stopped) this.#tick();
   }
 
-  /** Calls the listener at most ten times a second, when a report arrived or this node changed. Returns a function that stops it. */
-  watch(listener: () => void): () => void {
+  /**
+   * Calls the listener at most ten times a second, when a report arrived or this node changed. Returns a function that stops it. All listeners
+   * that are called together get the same `round`, so they can share their work.
+   */
+  watch(listener: (round: object) => void): () => void {
     this.#listeners.add(listener);
     this.changed();
     return () => {
@@ -243,7 +246,8 @@ export class Monitor {
     this.#cancelFlush = clock.after(delayMs, () => {
       this.#cancelFlush = null;
       this.#lastFlushMs = clock.monotonicMs();
-      for (const listener of this.#listeners) listener();
+      const round = {};
+      for (const listener of this.#listeners) listener(round);
     });
   }
 }

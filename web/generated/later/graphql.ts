@@ -640,6 +640,7 @@ export type PersonFriendsQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -816,6 +817,7 @@ export type StatusLikersQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -829,6 +831,7 @@ export type RepliesQueryVariables = Exact<{
   last?: number | null | undefined;
   before?: string | null | undefined;
   countsNew?: boolean;
+  throttle?: number;
 }>;
 
 
@@ -1322,7 +1325,7 @@ ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
 export const PersonFriendsDocument = gql`
-    query PersonFriends($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query PersonFriends($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   user(id: $id) {
     friends(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -1356,7 +1359,7 @@ export const MutualFriendsDocument = gql`
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
 export const SuggestedPeopleDocument = gql`
-    query SuggestedPeople @live(throttle: 1000) {
+    query SuggestedPeople {
   mostConnected(first: 3) {
     ...PersonLine
   }
@@ -1570,7 +1573,7 @@ export const StatusTextDocument = gql`
 }
     ` as unknown as DocumentNode<StatusTextQuery, StatusTextQueryVariables>;
 export const StatusLikersDocument = gql`
-    query StatusLikers($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query StatusLikers($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   status(id: $id) {
     likedBy(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -1587,7 +1590,7 @@ export const StatusLikersDocument = gql`
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;
 export const RepliesDocument = gql`
-    query Replies($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false) @live(throttle: 500) {
+    query Replies($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
   status(id: $id) {
     replies(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)

@@ -1,6 +1,7 @@
 import { Plus } from 'lucide-react';
 import { useRef, useState, useId, type ReactNode, type FormEvent, type KeyboardEvent } from 'react';
 import { isKept, roundedNumber } from '#schema/exact-numbers.ts';
+import { graph } from '../../connection/page-client.ts';
 import { showToast } from '../../parts/toasts.ts';
 import { isComposing } from '../../parts/keyboard.ts';
 import { UnsavedNote, useUnsaved } from '../../parts/unsaved.tsx';
@@ -55,7 +56,9 @@ export function OwnProperties({ entity, texts, needed, update }: OwnPropertiesPr
     const wanted = { change: { [name]: value }, ifVersion: entity.version };
     setSent((others) => [...others, wanted]);
     const outcome = await attempts.send(wanted, (attempt) => update(name, attempt));
-    setSent((all) => all.filter((other) => other !== wanted));
+    const end = (): void => setSent((all) => all.filter((other) => other !== wanted));
+    if ('data' in outcome) void graph.untilShown().then(end);
+    else end();
     if (!('failure' in outcome)) return forget();
     const { text, code } = outcome.failure;
     // Does not replace an editor that the reader has opened since, and cannot come back to a page that they have left.

@@ -13,21 +13,18 @@ export interface EntityChange {
 }
 
 /** `done`: the text of the toast. */
-export function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done }).then(onceShown);
+export async function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
+  const outcome = await perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
+  // The form begins again, and must find the new values.
+  if ('data' in outcome) await graph.untilShown();
+  return outcome;
 }
 
 export function updateStatus(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
   const mistakes = 'text' in edited.change ? STATUS_MISTAKES : {};
-  return perform({ ...actOf(id, edited), mistakes, document: UpdateStatusDocument, done }).then(onceShown);
+  return perform({ ...actOf(id, edited), mistakes, document: UpdateStatusDocument, done });
 }
 
 function actOf(id: string, { change, ifVersion, key, mistakes }: EntityChange) {
   return { input: { id, properties: change, ifVersion }, key, mistakes };
-}
-
-/** A form that closes or begins again must find the new values, not the old ones. */
-async function onceShown(outcome: Outcome<unknown>): Promise<Outcome<unknown>> {
-  if ('data' in outcome) await graph.untilShown();
-  return outcome;
 }

@@ -29,7 +29,7 @@ export interface Page<Node> {
 }
 
 export interface HeldListOptions<Data, Variables, Node> {
-  /** A query with `@live`. Unless it is a search, it also takes `$last`, `$before` and `$countsNew`. */
+  /** A query with `@live`. Unless it is a search, it also takes `$last`, `$before`, `$countsNew` and `$throttle`. */
   readonly document: TypedDocumentNode<Data, Variables>;
   readonly variables: Omit<Variables, 'first' | 'after' | 'reader'>;
   /** The list in a response; null if it could not be read or its entity does not exist. */
@@ -52,6 +52,8 @@ interface Shown<Node> {
 }
 
 const PAGE_SIZE = 20;
+/** The variables of the query for new entries. In a busy list its answer always changes, so it is sent less often. */
+const NEWS = { last: 1, countsNew: true, throttle: 2_000 };
 /** The documents count new entries up to this number. */
 export const NEW_MAX = 50;
 /** By history entry and list, so that Back shows a list as the reader left it, and they find their position again. */
@@ -67,7 +69,7 @@ export function useHeldList<Data, Variables, Node>(name: string, options: HeldLi
 
   const top = shown?.top ?? null;
   const pause = top === null || isSearch;
-  const [news] = useSteadyQuery({ query, variables: { ...variables, last: 1, before: top, countsNew: true }, pause });
+  const [news] = useSteadyQuery({ query, variables: { ...variables, ...NEWS, before: top }, pause });
   const newer = news.data === undefined || news.stale ? undefined : (pick(news.data) ?? null);
   const start = newer === undefined ? (shown?.start ?? null) : (newer?.edges[0]?.cursor ?? null);
 

@@ -7,7 +7,7 @@ import { useAvoided } from './use-avoided.ts';
 
 /** For a reader without friends: those who know the most people, and other newcomers. */
 export function SuggestedPeople({ id, onUse }: { readonly id: string; readonly onUse?: () => void }): ReactNode {
-  const [{ data }] = useSteadyQuery({ query: SuggestedPeopleDocument });
+  const [{ data }] = useSteadyQuery({ query: SuggestedPeopleDocument, requestPolicy: 'cache-and-network' });
   const [blocked, muted] = [useAvoided('blocks'), useAvoided('mutes')];
   const found = [...(data?.mostConnected ?? []), ...(data?.users?.nodes ?? [])].filter((person) => person !== null);
   const people = new Map(found.map((person) => [person.id, person]));
