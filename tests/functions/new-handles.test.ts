@@ -64,12 +64,19 @@ test('an imported handle stays, and a form may send it back', async () => {
 
 test.each([
   [
-    'extend schema @accounts extend type User @subject(isEmail: true) @access(field: "handle", read: ["everybody"])',
     'ada@example.org',
+    `extend schema @accounts @noSocial
+     type User @entity(key: "handle") @subject(isEmail: true) @access(read: ["self"]) {
+       handle: String! @constraint(mentionable: true)
+       name: String
+     }`,
   ],
-  ['extend type User @subject', 'issuer|4711'],
-])('with `%s`, people do not choose their handles, so %s is taken', async (subject, handle) => {
-  const { graph } = await appWith(`${subject} @access(read: ["everybody"]) extend type Status @access(read: [])`, {});
+  [
+    'issuer|4711',
+    'extend type User @subject @access(read: ["everybody"]) extend type Status @access(read: ["everybody"])',
+  ],
+])('people do not choose the subject %s, so it is taken', async (handle, schema) => {
+  const { graph } = await appWith(schema, {});
   expect(await codeOf(change(graph, create, { handle }))).toBe('done');
 });
 

@@ -166,3 +166,21 @@ test('an app keeps its inputs and the indexes of its associations, if ours have 
     order: { inputFields: [{ name: 'handle' }] },
   });
 });
+
+test('the edges of a list along paths have the properties that the client may read', async () => {
+  const schema = `extend schema @accounts
+    type Visit { stars: Int @was(name: "points") }
+    extend type User {
+      visited: [User!]! @association(properties: "Visit") @access(add: ["self"])
+      known: [User!]! @through(paths: ["self", "visited", "friends"], repeats: true)
+    }`;
+  const { graph, act, ada, bob } = await startPeople(schema);
+  await act('updateUser', `id: "${ada}", visited: { connect: [{ id: "${bob}", stars: 3 }] }`);
+  await act('befriend', `user: "${ada}", friend: "${bob}", properties: { met: "Paris" }`);
+  const query = '{ user(handle: "ada") { known { edges { properties } } } }';
+  const edges = (...all: readonly object[]) => ({
+    user: { known: { edges: all.map((properties) => ({ properties })) } },
+  });
+  expect(await graph.query(query)).toEqual(edges({ met: 'Paris' }, { stars: 3 }, {}, {}));
+  expect(await graph.as('bob').query(query)).toEqual(edges({}, { stars: 3 }, {}, {}));
+});

@@ -72,6 +72,8 @@ function listText(type: string, known: KnownDefinitions): string {
       node: ${type}
       "The time of the association in the last step. For the path \`self\`, when the entity was created."
       time: DateTime!
+      "The properties of that association. Empty for the path \`self\`."
+      properties: JSONObject!
       "The entity before the last step. Null for the path \`self\`."
       from: Entity
       "The path, as the schema states it."

@@ -114,7 +114,7 @@ function addResolvers(type: GraphQLObjectType, declarations: Declarations, own: 
 function resolversOfEdge(type: GraphQLObjectType): FieldResolvers {
   const { pathCount, properties } = type.getFields();
   const hasJson = isScalarType(getNamedType(properties?.type));
-  return { ...(pathCount ? throughEdgeResolvers : edgeResolvers), ...(hasJson && jsonEdgeResolvers) };
+  return pathCount ? throughEdgeResolvers : { ...edgeResolvers, ...(hasJson && jsonEdgeResolvers) };
 }
 
 /** Throws if there is a resolver for a field that does not exist: its name is misspelt. */

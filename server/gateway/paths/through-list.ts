@@ -5,11 +5,12 @@ import { noProperties } from '#server/graph/payload/large-properties.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { ordersIn } from '#server/graph/query/where.ts';
+import { toSchemaNames } from '#server/graph/schema-names.ts';
 import type { ThroughField } from '#server/graph/through-fields.ts';
 import { growth } from '../context/edges-after.ts';
 import { andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
+import { edgeResolvers, readableOfEdge, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
 import { filterableOf, statedConditions, type SchemaOfList } from '../resolvers/filterable.ts';
 import type { ListArguments } from '../resolvers/list-plan.ts';
 import type { Page } from '../resolvers/pages.ts';
@@ -37,6 +38,12 @@ export interface ThroughEdge extends Omit<Edge, 'type'>, Sorted<Position> {
 export const throughEdgeResolvers: FieldResolvers = {
   ...edgeResolvers,
   from: ({ from, type }: ThroughEdge, _args, { reader }) => (type === '' ? null : reader.entity(from)),
+  // Paths read only ids and times.
+  properties: ({ from, type, to }: ThroughEdge, _args, context) =>
+    andThen(type === '' ? null : context.reader.association(from, type, to), (edge) => {
+      const declared = context.declarations.associations.get(type)?.properties?.properties;
+      return edge === null ? noProperties : toSchemaNames(readableOfEdge(edge, context), declared);
+    }),
   pathCount: (edge: ThroughEdge) => andThen(edge.ways(), ({ pathCount }) => pathCount),
   distance: (edge: ThroughEdge) => andThen(edge.ways(), ({ distance }) => distance),
 };
@@ -61,7 +68,6 @@ class EntryEdge implements ThroughEdge {
   readonly to: Entry['to'];
   readonly from: Entry['from'];
   readonly type: string;
-  readonly unreadAt: Entry['from'];
   readonly properties = noProperties;
   readonly #entry: Entry;
   readonly #asked: Asked;
@@ -70,7 +76,7 @@ class EntryEdge implements ThroughEdge {
   constructor(entry: Entry, asked: Asked) {
     this.time = entry.time;
     this.to = entry.to;
-    this.from = this.unreadAt = entry.from;
+    this.from = entry.from;
     this.type = entry.type;
     this.#entry = entry;
     this.#asked = asked;

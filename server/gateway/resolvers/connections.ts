@@ -19,8 +19,6 @@ export interface Edge extends ListPosition {
   /** The type of its association, if it has one. */
   readonly type?: string | undefined;
   readonly properties: Properties;
-  /** The owner of the association, if its properties have not been read. Paths read only ids and times. */
-  readonly unreadAt?: EntityId;
   /** For a list that is not sorted by time. */
   readonly cursor?: () => string;
 }
@@ -112,11 +110,7 @@ export const edgeResolvers: FieldResolvers = {
 
 /** For edges whose properties are JSON. An object type needs no resolver, since it has only the declared ones. */
 export const jsonEdgeResolvers: FieldResolvers = {
-  properties: (edge: Edge, _args, context) => {
-    if (edge.unreadAt === undefined) return readableOfEdge(edge, context);
-    const stored = context.reader.association(edge.unreadAt, edge.type ?? '', edge.to);
-    return andThen(stored, (found) => readableOfEdge(found ?? edge, context));
-  },
+  properties: (edge: Edge, _args, context) => readableOfEdge(edge, context),
 };
 
 /** The properties of an edge that the client may read, under their stored names. */
