@@ -80,6 +80,18 @@ describe.each(fewerInCi(2, fixtureNames))('the data of %s', (name) => {
     }
   });
 
+  test('all people are sorted by their handles, once the index is built', async () => {
+    const query = '{ users(first: 1000, orderBy: { handle: DESC }) { totalCount nodes { handle } } }';
+    for (const url of cluster.urls) {
+      const { users } = await askUntilAnswered<{ users: { totalCount: number; nodes: { handle: string }[] } }>(
+        url,
+        query,
+      );
+      expect(users.nodes).toHaveLength(users.totalCount);
+      expect(users.nodes).toEqual(users.nodes.toSorted((one, other) => other.handle.localeCompare(one.handle, 'en')));
+    }
+  });
+
   test('handles that were taken are still taken', async () => {
     expect(await codeOfCreating('User', { handle: 'written', name: 'Written later' })).toBe('CONFLICT');
   });

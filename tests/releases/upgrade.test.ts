@@ -63,6 +63,27 @@ async function pagesOfUsers(urls: readonly string[]): Promise<readonly object[]>
   return pages;
 }
 
+/** The same for the timeline of a user. */
+async function pagesOfTimeline(urls: readonly string[], id: string): Promise<readonly object[]> {
+  const query = `query ($id: ID!, $before: String) @read(consistency: LINEARIZABLE) {
+    user(id: $id) { timeline(last: 2, before: $before) { edges { cursor node { kind } } pageInfo { startCursor } } } }`;
+  const pages: { readonly user: { readonly timeline: { readonly pageInfo: { readonly startCursor: string } } } }[] = [];
+  for (let nth = 0; nth < 4; nth++) {
+    const before = pages.at(-1)?.user.timeline.pageInfo.startCursor;
+    pages.push(await askUntilAnswered(urls[nth % urls.length] ?? '', query, { id, before }));
+  }
+  return pages;
+}
+
+/** Nodes of 0.9.0 have no index of names. One of this version sorts by them, from memory or once the leader has built it. */
+async function expectSortedNames(url: string): Promise<void> {
+  const query =
+    '{ all: users(first: 1000) { nodes { name } } sorted: users(first: 1000, orderBy: { name: ASC }) { nodes { name } } }';
+  type Names = { readonly nodes: readonly { readonly name: string }[] };
+  const { all, sorted } = await askUntilAnswered<{ all: Names; sorted: Names }>(url, query);
+  expect(sorted.nodes).toEqual(all.nodes.toSorted((one, other) => one.name.localeCompare(other.name, 'en')));
+}
+
 /** Each node lists all prints, and goes on from its own cursor. */
 async function expectAllPrints(urls: readonly string[]): Promise<void> {
   for (const url of urls)
@@ -114,6 +135,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
   };
 
   await progress();
+  const timeline = await pagesOfTimeline([(await cluster.leader()).url], author);
   const thisProgram = (options: NodeProcessOptions): NodeProcessOptions => ({
     ...options,
     program: ownProgram,
@@ -135,9 +157,16 @@ test('nodes of the former release are replaced one by one under load, and nothin
     for (const url of urls) await expect.poll(() => download(url, picture), { timeout: stepMsMax }).toBe(404);
     expect(await silentMisses(urls)).toEqual([]);
     expect(await pagesOfUsers(urls)).toEqual(sortedUsers);
+    expect(await pagesOfTimeline(urls, author)).toEqual(timeline);
     await expectAllPrints(urls);
+    await expectSortedNames(node.url);
     // The last node to be replaced.
     await lead('n3');
+    // A leader of the former release writes no index of names, so the next one must add this person.
+    const create = 'mutation ($input: CreateUserInput!) { createUser(input: $input) { commit { index } } }';
+    await askUntilAnswered(node.url, create, {
+      input: { handle: `beside-${node.options.id}`, name: 'Aaron', idempotencyKey: node.options.id },
+    });
     expect((await takeDown(node.url, await newPicture(node.url, `${node.options.id} again`))).errors).toBeUndefined();
     for (const url of urls) expect(await undeleteNothing(url, fixture.backup)).toBe(0);
     await expectAllPrints(urls);
@@ -145,6 +174,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
   });
   await client.stop();
   for (const url of urls) await untilSearchIsBuilt(url);
+  for (const url of urls) await expectSortedNames(url);
   const written = readJournal(journal);
   for (const url of urls) expect(await checkJournal(url, author, written)).toMatchObject({ lost: [], doubled: [] });
   const { users, entities } = await readContents(urls[1] ?? '', fixture);

@@ -57,6 +57,7 @@ function queriesOf({ app, graph }: Run, draws: Draws, type: string): Query[] {
     { kind: 'list', type, select, where: { kind: isSingle ? 'leadsTo' : 'some', field, to: any } },
   ];
   lists.push(new QueryDraws(draws.aside.aside, graph).ranking(type));
+  if (type === 'User') lists.push(...new QueryDraws(draws.aside.aside.aside, graph).ofUsers());
   if (type === app.person || type === 'Status') return lists;
   return [...lists, { kind: 'aggregate', type }, { kind: 'search', type, word: draws.pick(words), select }];
 }

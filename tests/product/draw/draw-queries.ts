@@ -87,6 +87,31 @@ export class QueryDraws {
     return draws.pick(candidates);
   }
 
+  /** Users by their handles and names, and a filtered feed. Only queries use these indexes, so the draws of apps stay as they are. */
+  ofUsers(): readonly Query[] {
+    const draws = this.#draws;
+    const select = { properties: [], fields: [] };
+    const user = draws.among(this.#graph.all('User'));
+    if (user === undefined) return [];
+    const property = draws.pick(['handle', 'name']);
+    const value = String(this.#graph.value(user, property));
+    const where: Condition = draws.chance(0.5)
+      ? { kind: 'value', property, operator: 'eq', value }
+      : { kind: 'value', property, operator: 'startsWith', value: value.slice(0, 2) };
+    const order = { by: draws.pick(['handle', 'name']), isDescending: draws.chance(0.5), first: draws.between(1, 4) };
+    const friends = { field: 'friends', select, order };
+    return [
+      {
+        kind: 'list',
+        type: 'User',
+        select: { properties: [], fields: [friends] },
+        order,
+        where: draws.maybe(0.5, () => where),
+      },
+      { kind: 'feed', type: 'User', tag: user.tag, select, where: this.condition('Status', 1) },
+    ];
+  }
+
   /** One list along paths, of each entity that has it. Undefined: the app has none whose entities are of one type. */
   alongPaths(): Query | undefined {
     const lists = this.#graph.app.throughs.filter(({ to }) => to !== 'Entity');

@@ -71,7 +71,8 @@ export interface Parts {
 }
 
 export type Query = { readonly type: string } & (
-  | { readonly kind: 'by id' | 'feed'; readonly tag: string; readonly select: Selection }
+  | { readonly kind: 'by id'; readonly tag: string; readonly select: Selection }
+  | ({ readonly kind: 'feed'; readonly tag: string } & List)
   | { readonly kind: 'by key'; readonly property: string; readonly value: Value; readonly select: Selection }
   | ({ readonly kind: 'by combination'; readonly select: Selection } & Parts)
   | ({ readonly kind: 'list' } & List)
@@ -101,7 +102,7 @@ export class View {
   }
 
   answer(query: Query): unknown {
-    const all = this.matching(query.type, 'where' in query ? query.where : undefined);
+    const all = this.matching(query.type, 'where' in query && query.kind !== 'feed' ? query.where : undefined);
     switch (query.kind) {
       case 'by id':
         return this.select(this.#graph.entities.get(query.tag), query.select);
@@ -113,10 +114,10 @@ export class View {
       case 'by combination':
         return this.select(this.withCombination(query.type, query), query.select);
       case 'list':
-        return this.#list(rowsOf(all), query, query.type !== 'Status');
+        return this.#list(rowsOf(all), query);
       case 'search': {
         const found = all.filter((entity) => String(this.value(entity, 'title')).split(' ').includes(query.word));
-        return this.#list(rowsOf(found), query, true);
+        return this.#list(rowsOf(found), query);
       }
       case 'aggregate':
         return this.#aggregate(all);
@@ -125,7 +126,8 @@ export class View {
       case 'feed': {
         const user = all.find(({ tag }) => tag === query.tag);
         const statuses = user && this.ends(user, 'friends').flatMap((friend) => this.ends(friend, 'statuses'));
-        return statuses ? { feed: this.#list(rowsOf(statuses), query, false) } : null;
+        const listed = statuses?.filter((status) => this.#passes(status, query.where));
+        return listed ? { feed: this.#list(rowsOf(listed), query) } : null;
       }
     }
   }
@@ -169,7 +171,7 @@ export class View {
       const through = throughOf(this.#graph.app, list.field);
       if (through !== undefined) {
         const entries = this.entries(entity, through, list.where);
-        selected[list.field] = this.#list(entries, list, true);
+        selected[list.field] = this.#list(entries, list);
         Object.assign(
           selected,
           this.#aggregateBeside(
@@ -182,7 +184,7 @@ export class View {
       const field = fieldOf(this.#graph.app, list.field);
       const { name, hasRank, isSingle } = field;
       const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
-      selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
+      selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list);
       Object.assign(selected, this.#aggregateBeside(list, ends));
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
       if (failsIfHidden(this.#graph.app, field) && selected[name] === null) {
@@ -224,10 +226,10 @@ export class View {
       ]);
   }
 
-  #list(rows: readonly Row[], { order, select }: List, isCounted: boolean): object {
+  #list(rows: readonly Row[], { order, select }: List): object {
     const measure = measures.find((name) => name === order?.by);
     const listed = order === undefined || measure ? rows : rows.filter(({ end }) => this.#reads(end, order.by));
-    const counted = isCounted ? { totalCount: listed.length } : {};
+    const counted = { totalCount: listed.length };
     const itemOf = ({ end, pathCount, distance }: Row): object | null => {
       const node = this.select(end, select);
       // The repeats of an end tie in every order that the model knows, so it cannot say which of them is on the page.
@@ -237,7 +239,12 @@ export class View {
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
     const orderOf = (row: Row): number =>
       rankIn(order, measure ? (row[measure] ?? null) : this.value(row.end, order.by));
-    const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.end.tag < b.end.tag ? -1 : 1));
+    const textOf = ({ end }: Row): string => String(this.value(end, order.by));
+    const compare = (a: Row, b: Row): number =>
+      ['handle', 'name'].includes(order.by)
+        ? (order.isDescending ? -1 : 1) * textOf(a).localeCompare(textOf(b), 'en')
+        : orderOf(a) - orderOf(b);
+    const sorted = listed.toSorted((a, b) => compare(a, b) || (a.end.tag < b.end.tag ? -1 : 1));
     return {
       ...counted,
       items: sorted.slice(0, order.first).map(itemOf),

@@ -38,7 +38,7 @@ export function queryRequest(app: App, query: Query): Request {
     case 'by id':
       return byId(query.tag, selectionText(app, query.select));
     case 'feed':
-      return byId(query.tag, `{ feed${listText(app, query, false)} }`);
+      return byId(query.tag, `{ feed${listText(app, query)} }`);
     case 'by key':
       return {
         query: `{ it: ${one}(${query.property}: ${literal(query.value)}) ${selectionText(app, query.select)} }`,
@@ -49,7 +49,7 @@ export function queryRequest(app: App, query: Query): Request {
       return { query: `{ it: ${one}(${parts.join(', ')}) ${selectionText(app, query.select)} }` };
     }
     case 'list':
-      return { query: `{ it: ${all}${listText(app, query, query.type !== 'Status')} }` };
+      return { query: `{ it: ${all}${listText(app, query)} }` };
     case 'search': {
       const list = listText(app, query).replace('(', `(text: "${query.word}", `);
       return {
@@ -74,7 +74,7 @@ export function afterList({ query, variables }: Request, type: string, first: nu
 
 export function selectionText(app: App, { fields, properties }: Selection): string {
   const nested = fields.map((list) => {
-    if (throughOf(app, list.field)) return list.field + listText(app, list, true, list.order ? [] : measures);
+    if (throughOf(app, list.field)) return list.field + listText(app, list, list.order ? [] : measures);
     const { isSingle, to } = fieldOf(app, list.field);
     const text = isSingle ? ` ${selectionText(app, list.select)}` : listText(app, list);
     const fragments = abstractOf(app, to)?.members.map((member) => `... on ${member} { id tag }`);
@@ -106,15 +106,15 @@ function whereText(where: Condition | undefined): string {
   return where === undefined ? '' : `(where: ${literal(filterOf(where))})`;
 }
 
-function listText(app: App, { order, select, where }: List, isCounted = true, ofEdge: readonly string[] = []): string {
+function listText(app: App, { order, select, where }: List, ofEdge: readonly string[] = []): string {
   const filter = where === undefined ? '' : `, where: ${literal(filterOf(where))}`;
-  const [count, selected] = [isCounted ? 'totalCount ' : '', selectionText(app, select)];
+  const selected = selectionText(app, select);
   const items = isReadByEdges({ select })
     ? `edges { ${[...ofEdge, 'node'].join(' ')} ${selected} }`
     : `nodes ${selected}`;
-  if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${items} }`;
+  if (order === undefined) return `(${whole}${filter}) { totalCount unordered: ${items} }`;
   const sorted = `orderBy: { ${order.by}: ${directionOf(order)} }, thenBy: [{ tag: ASC }]`;
-  return `(first: ${order.first}${filter}, ${sorted}) { ${count}items: ${items} pageInfo { hasNextPage } }`;
+  return `(first: ${order.first}${filter}, ${sorted}) { totalCount items: ${items} pageInfo { hasNextPage } }`;
 }
 
 export function filterOf(condition: Condition): object {
