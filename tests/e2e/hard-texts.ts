@@ -32,14 +32,16 @@ export async function writeHardTexts(url: string): Promise<HardTexts> {
   const edge = (from: number, type: string, to: number) => ({
     addAssociation: { from: `#${from}`, type, to: `#${to}` },
   });
-  const ids = await writeBatch(url, [
+  const operations = [
     ...users,
     ...statuses,
     ...everybody.map((index) => edge(index, 'posted', people.length + index)),
     ...everybody.flatMap((from) => everybody.map((index) => edge(from, 'likes', people.length + index))),
     ...everybody.slice(1).map((index) => edge(people.length + index, 'repliesto', people.length + index - 1)),
     ...everybody.flatMap((from) => everybody.slice(from + 1).map((to) => edge(from, 'friend', to))),
-  ]);
+  ];
+  // Only an import may have a handle of emoji.
+  const ids = await writeBatch(url, operations, { allowIncomplete: true });
   return {
     people: people.map(({ name }, index) => ({ name, id: ids[index] ?? '' })),
     statuses: ids.slice(people.length, people.length + texts.length),

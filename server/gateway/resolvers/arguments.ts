@@ -1,8 +1,7 @@
 /** Checks the arguments of clients. Every error message names the argument, the values that are allowed, and the value that was sent. */
-import { decodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
-import type { ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { listLengthDefault, listLengthMax } from '#server/graph/limits.ts';
@@ -13,11 +12,6 @@ export function pageLength(first: number | null | undefined, name = 'first'): nu
   if (first < 0 || first > listLengthMax)
     throw new GraphError('BAD_INPUT', `${name} must be from 0 to ${listLengthMax}, not ${first}`);
   return first;
-}
-
-/** The list position that a cursor stands for; null without a cursor. */
-export function cursorOf(after: string | null | undefined): ListPosition | null {
-  return typeof after === 'string' ? decodeCursor(after) : null;
 }
 
 /**
