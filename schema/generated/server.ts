@@ -1108,6 +1108,8 @@ export type EntityThroughEdge = {
   readonly path: Scalars['String']['output'];
   /** In how many ways the paths lead here. */
   readonly pathCount: Scalars['Int']['output'];
+  /** The properties of that association. Empty for the path `self`. */
+  readonly properties: Scalars['JSONObject']['output'];
   /** The time of the association in the last step. For the path `self`, when the entity was created. */
   readonly time: Scalars['DateTime']['output'];
 };
@@ -2456,6 +2458,8 @@ export type StatusThroughEdge = {
   readonly path: Scalars['String']['output'];
   /** In how many ways the paths lead here. */
   readonly pathCount: Scalars['Int']['output'];
+  /** The properties of that association. Empty for the path `self`. */
+  readonly properties: Scalars['JSONObject']['output'];
   /** The time of the association in the last step. For the path `self`, when the entity was created. */
   readonly time: Scalars['DateTime']['output'];
 };
