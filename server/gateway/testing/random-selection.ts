@@ -2,6 +2,7 @@ import { getNamedType, isCompositeType, isInterfaceType, isObjectType } from 'gr
 import type { GraphQLNamedType, GraphQLSchema } from 'graphql';
 
 const depthMax = 5;
+const listArguments = ['first', 'after', 'last', 'before', 'since', 'until', 'where', 'orderBy', 'thenBy'];
 
 /** A random selection set of the type, with aliases, repeated fields and fragments. */
 export function randomSelection(
@@ -19,7 +20,7 @@ export function randomSelection(
   if (!isObjectType(type) && !isInterfaceType(type)) return '';
   const fields = Object.values(type.getFields()).filter(
     ({ args, type: of }) =>
-      args.every(({ name }) => ['first', 'after', 'last', 'before', 'since', 'until'].includes(name)) &&
+      args.every(({ name }) => listArguments.includes(name)) &&
       (depth < depthMax || !isCompositeType(getNamedType(of))),
   );
   const chosen = ['__typename'];
