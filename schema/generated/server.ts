@@ -2180,6 +2180,8 @@ export type Status = Entity & Node & {
   readonly id: Scalars['ID']['output'];
   /** The status to which this one replies. Null if it is no reply, or if that status was deleted. */
   readonly inReplyTo: Maybe<Status>;
+  /** Whether it replies to another status. */
+  readonly isReply: Scalars['Boolean']['output'];
   /** The users who like it, the latest like first. */
   readonly likedBy: Maybe<UserConnection>;
   /** Numbers about `likedBy`. They are exact. Read from the database. */
@@ -2202,6 +2204,12 @@ export type Status = Entity & Node & {
   readonly updatedAt: Scalars['DateTime']['output'];
   /** The log index of the commit that last changed a property or a single association of this entity. */
   readonly version: Scalars['LogIndex']['output'];
+};
+
+
+/** Whether it replies to another status. */
+export type StatusIsReplyArgs = {
+  countsGone?: Scalars['Boolean']['input'];
 };
 
 

@@ -40,3 +40,5 @@ export type ListPosition = {
 export const credentialsProperty = '__account';
 /** Tells from which row of a file an entity was made (`server/modules/import-marks`). Queries do not show it. */
 export const importMarkProperty = '__imported as';
+/** Tells that a status was posted as a reply (`server/modules/social`). `properties` does not show it. */
+export const replyMarkProperty = '__reply';

@@ -8,7 +8,13 @@ import { computedValue, accumulatorPrefix } from './computed/accumulator.ts';
 import { typesIn } from './declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
 import { isInverseName } from './derived-names.ts';
-import { credentialsProperty, importMarkProperty, type JsonValue, type Properties } from './entity.ts';
+import {
+  credentialsProperty,
+  importMarkProperty,
+  replyMarkProperty,
+  type JsonValue,
+  type Properties,
+} from './entity.ts';
 import { oncePer } from './once-per.ts';
 import { GraphError } from './errors.ts';
 
@@ -159,11 +165,12 @@ export function toSchemaNames(properties: Properties, declared: DeclaredMap | un
   );
 }
 
-/** The stored properties without those that no client sees: credentials, import marks, accumulators, and values from before a property was computed. */
+/** The stored properties without those that no client sees: credentials, marks, accumulators, and values from before a property was computed. */
 export function withoutHidden(properties: Properties, declared: DeclaredMap | undefined): Properties {
   const isHidden = (name: string): boolean =>
     name === credentialsProperty ||
     name === importMarkProperty ||
+    name === replyMarkProperty ||
     name.startsWith(accumulatorPrefix) ||
     declared?.get(name)?.computed !== undefined;
   if (!Object.keys(properties).some(isHidden)) return properties;

@@ -125,6 +125,43 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
+  it('follow likes and replies at once, and say when the status of a reply is gone', async () => {
+    const [ada, grace] = [await openAs(0), await openAs(1)];
+    await post(ada, 'Soon gone');
+    const card = ada.page.getByRole('article', { name: 'Status: Soon gone' });
+    const path = (await card.locator('[data-open]').getAttribute('href')) ?? '';
+    await grace.page.goto(new URL(path, grace.page.url()).href);
+    await grace.page.getByRole('button', { name: 'Like, 0 likes' }).click();
+    const likers = grace.page.getByRole('complementary').filter({ hasText: 'Liked by 1 person' });
+    await likers.getByRole('link', { name: /Grace Hopper/ }).waitFor();
+    expect(await likers.innerText()).not.toMatch(/new like|Nobody/);
+    await card.getByRole('button', { name: 'Like, 1 like' }).waitFor();
+
+    const reply = async (text: string): Promise<void> => {
+      await grace.page.getByLabel(/^Reply as/).fill(text);
+      await grace.page.getByRole('button', { name: 'Reply', exact: true }).click();
+    };
+    for (const length of [5_001, 20_000]) {
+      await reply('x'.repeat(length));
+      await grace.page.getByText('A status needs a text of at most 5,000 characters.').waitFor();
+    }
+    await reply('A late answer');
+    await card.getByRole('link', { name: '1 reply' }).waitFor();
+    await grace.page.getByRole('link', { name: 'A late answer' }).click();
+    await grace.page.getByRole('heading', { name: 'A late answer' }).waitFor();
+
+    const id = path.split('/').at(-1);
+    await askForData(suite.cluster.urls[0] ?? '', `mutation { deleteStatus(input: { id: "${id}" }) { deletedId } }`);
+    await card.waitFor({ state: 'detached' });
+    await grace.page.getByText('In answer to a status that is deleted or hidden').waitFor();
+    await grace.page.goBack();
+    await grace.page.getByRole('heading', { name: 'Status not found' }).waitFor();
+    for (const { troubles, close } of [ada, grace]) {
+      expect(troubles).toEqual([]);
+      await close();
+    }
+  });
+
   it('stand beside a graph that has the new friend of the reader', async () => {
     const url = suite.cluster.urls[0] ?? '';
     const people = ['Kim', 'Lou'].map((name) => ({

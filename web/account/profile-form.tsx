@@ -35,9 +35,8 @@ function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onSa
     unsaved.forget();
     props.onSaved();
   };
-  const save = async (event: FormEvent): Promise<void> => {
+  const save = (event: FormEvent): void => {
     event.preventDefault();
-    if (isSending) return;
     const wanted = { name: name.trim(), handle: handle.trim(), bio: bio.trim() };
     // Only what the reader changed is sent, so that nothing else is overwritten.
     const change = {
@@ -47,13 +46,14 @@ function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onSa
       ...(picture === (person.properties['picture'] ?? '') ? {} : { picture: picture === '' ? null : picture }),
     };
     if (Object.keys(change).length === 0) return done();
-    const outcome = await send(change, ({ key }) =>
-      updatePerson(person.id, 'Profile saved', { change, key, mistakes: PROFILE_MISTAKES }),
+    send(
+      change,
+      ({ key }) => updatePerson(person.id, 'Profile saved', { change, key, mistakes: PROFILE_MISTAKES }),
+      (outcome) => 'data' in outcome && done(),
     );
-    if ('data' in outcome) done();
   };
   return (
-    <form className="edit" onSubmit={(event) => void save(event)} onChange={() => setProblem(null)}>
+    <form className="edit" onSubmit={save} onChange={() => setProblem(null)}>
       <UnsavedNote of={unsaved} />
       <PictureField
         person={{ ...person, name, properties: { picture } }}

@@ -32,7 +32,7 @@ export function notingAnswers(send: Client['watch']): Client['watch'] {
     const next = (result: GraphResult): void => {
       const answer = readAnswer(result.extensions);
       // Queries about the schema say nothing about the page.
-      if (answer !== null && isFirst && !Object.hasOwn(result.data ?? {}, 'declared'))
+      if (answer !== null && isFirst && !/\b(declared|__type)\b/.test(query))
         lastAnswer.set({ ...answer, query, variables: operation.variables });
       isFirst = false;
       lateness.setWaiting(kind === 'live' && (result.errors?.some(isTransient) ?? false));

@@ -1,9 +1,10 @@
 import type { Exchange, Operation, OperationResult } from 'urql';
 import { filter, map, merge, pipe } from 'wonka';
 import { keepLatest } from '../parts/keep-latest.ts';
+import { willPass } from './failure.ts';
 
 /**
- * Keeps the last answer to each query, so that Back shows a page at once. A live query is sent in any case, and its kept answer is `stale` until
+ * Keeps the last answer to each query, so that Back shows a page at once, and a temporary error does not empty it. A live query is sent in any case, and its kept answer is `stale` until
  * a node has answered. No mutation changes what is kept: all that can change is read by live queries.
  */
 export const keptAnswers: Exchange = ({ forward }) => {
@@ -20,9 +21,11 @@ export const keptAnswers: Exchange = ({ forward }) => {
     hasNext: isLive(operation),
   });
   const keep = (result: OperationResult): OperationResult => {
-    if (result.operation.kind !== 'query' || result.error !== undefined) return result;
-    keepLatest(kept, result.operation.key, result.data);
-    return { ...result, hasNext: isLive(result.operation) };
+    const { operation, data, error } = result;
+    if (operation.kind !== 'query') return result;
+    if (error === undefined) keepLatest(kept, operation.key, data);
+    else if (!willPass(error)) kept.delete(operation.key);
+    return { ...result, data: kept.get(operation.key) ?? data, hasNext: error === undefined && isLive(operation) };
   };
   return (operations) =>
     merge([pipe(operations, filter(isKept), map(keptResult)), pipe(operations, filter(isSent), forward, map(keep))]);

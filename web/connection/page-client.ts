@@ -1,4 +1,4 @@
-import { Client, mapExchange, subscriptionExchange } from 'urql';
+import { Client, subscriptionExchange } from 'urql';
 import { useMemo, useSyncExternalStore } from 'react';
 import {
   connect,
@@ -64,7 +64,6 @@ function wantedIndex(): string | null {
 
 /** The id of the cluster that the page shows; null until a node has sent it. */
 let clusterId: string | null = null;
-let isLeaving = false;
 
 interface Acknowledgement {
   readonly role: Role;
@@ -99,7 +98,6 @@ function onOpen(acknowledged: unknown): void {
  * also in its URL, do not exist there: queries would wait for them.
  */
 function beginAnew(): void {
-  isLeaving = true;
   const url = new URL(location.href);
   url.searchParams.delete('at');
   location.replace(url);
@@ -148,20 +146,6 @@ export function onConnected(act: () => void): () => void {
   });
 }
 
-const CONNECTED_WITHIN_MS = 1_000;
-
-/** After an outage, an answer is shown once the page has connected again: only then it knows whether this is the same cluster. */
-async function onceConnected<Result>(result: Result): Promise<Result> {
-  await new Promise<void>((resolve) => {
-    const stopListening = onConnected(resolve);
-    setTimeout(() => {
-      stopListening();
-      resolve();
-    }, CONNECTED_WITHIN_MS);
-  });
-  return isLeaving ? new Promise(() => undefined) : result;
-}
-
 /** How a mutation is sent: in `sending` of its context. */
 export type SendingOptions = Pick<Operation, 'keepalive' | 'timeoutMs' | 'unansweredMs'>;
 
@@ -175,12 +159,6 @@ export const urqlClient = new Client({
   url: `${nodeRoot}/graphql`,
   exchanges: [
     keptAnswers,
-    mapExchange({
-      onResult: (result) => {
-        const isAfterOutage = clusterId !== null && connection.state.kind !== 'live';
-        return isAfterOutage && result.error === undefined ? onceConnected(result) : result;
-      },
-    }),
     subscriptionExchange({
       ...transport,
       forwardSubscription: (request, operation) => {

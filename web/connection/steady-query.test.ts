@@ -70,6 +70,16 @@ it('an answer stays while the cluster fails, and is read again by itself when th
   hook.stop();
 });
 
+it('an answer goes when the reader may no longer have it', async () => {
+  const answers: Record<string, string> = { u1: 'Ada' };
+  const { hook, becomes, readAgain } = shown(answers);
+  await becomes({ name: 'Ada', fetching: false });
+  answers['u1'] = 'FORBIDDEN';
+  readAgain();
+  await becomes({ name: undefined, code: 'FORBIDDEN' });
+  hook.stop();
+});
+
 it('nobody is shown with the name of somebody else', async () => {
   const { hook, now, becomes } = shown({ u1: 'Ada', u2: 'NOT_FOUND' });
   await becomes({ name: 'Ada', fetching: false });

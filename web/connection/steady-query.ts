@@ -3,16 +3,10 @@ import { createRequest, useQuery, type AnyVariables, type UseQueryArgs, type Use
 import { retryWaitMs, willPass } from './failure.ts';
 import { onConnected } from './page-client.ts';
 
-interface Kept<Data, Variables extends AnyVariables> {
-  /** Key of the request that the result belongs to. It differs for other variables. */
-  readonly of: number;
-  readonly result: UseQueryState<Data, Variables>;
-}
-
 /**
- * A query whose last complete result stays until a newer one arrives. An error does not replace it, but is returned along with the old
- * data. Temporary failures are retried automatically: at once when the page has connected to a node, otherwise after a wait that doubles
- * from 1 s to 30 s. Also returns a function that runs the query again without the cache.
+ * A query that has only data of its own variables. A temporary error is returned along with the last complete data (`keptAnswers`), and the
+ * query is retried: at once when the page has connected to a node, otherwise after a wait that doubles from 1 s to 30 s. Also returns a function
+ * that runs the query again.
  */
 export function useSteadyQuery<Data, Variables extends AnyVariables>(
   query: UseQueryArgs<Variables, Data>,
@@ -21,20 +15,11 @@ export function useSteadyQuery<Data, Variables extends AnyVariables>(
   const readAgain = useCallback(() => execute({ requestPolicy: 'network-only' }), [execute]);
   useRetries(result, readAgain);
 
-  // `variables` is missing only if the query has none.
-  const of = createRequest(query.query, query.variables as Variables).key;
-  const [kept, setKept] = useState<Kept<Data, Variables> | null>(null);
-  const { data, error, fetching, stale, operation } = result;
-  // While a new request is pending, urql still returns the previous result.
-  const isAnswer = operation === undefined || operation.key === of;
+  // While a new request is pending, urql still returns the previous result. `variables` is missing only if the query has none.
+  const isAnswer = result.operation?.key === createRequest(query.query, query.variables as Variables).key;
+  const { data, ...withoutData } = result;
   // Despite its type, `data` is null if a non-null field could not be read.
-  const hasData = isAnswer && data !== undefined && data !== null;
-  const isWhole = hasData && error === undefined;
-  if (isWhole && (kept?.result !== result || kept.of !== of)) setKept({ of, result });
-  if (!isWhole && kept?.of === of)
-    return [{ ...kept.result, fetching, stale, ...(error === undefined ? {} : { error }) }, readAgain];
-  const { data: _data, ...withoutData } = result;
-  return [hasData ? result : withoutData, readAgain];
+  return [isAnswer && data !== null ? result : withoutData, readAgain];
 }
 
 /** The last value that was there. So a picture stays until the next one is read, and a form if somebody deletes what the reader edits. */

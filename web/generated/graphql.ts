@@ -182,13 +182,13 @@ export type DeclaredQuery = { declared: { social: boolean, entityTypes: Array<{ 
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type ConversationFragment = { id: string, isReply: boolean, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -243,7 +243,7 @@ export type PersonTimelineQueryVariables = Exact<{
 }>;
 
 
-export type PersonTimelineQuery = { user: { timeline: { countBefore?: number | null, edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonTimelineQuery = { user: { timeline: { countBefore?: number | null, edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PersonLikesQueryVariables = Exact<{
   id: string;
@@ -257,7 +257,7 @@ export type PersonLikesQueryVariables = Exact<{
 }>;
 
 
-export type PersonLikesQuery = { user: { likes: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonLikesQuery = { user: { likes: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type AvoidedPeopleQueryVariables = Exact<{
   me: string;
@@ -282,7 +282,7 @@ export type RecentStatusesQueryVariables = Exact<{
 }>;
 
 
-export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFeedQueryVariables = Exact<{
   id: string;
@@ -297,7 +297,7 @@ export type PersonFeedQueryVariables = Exact<{
 }>;
 
 
-export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type MostConnectedQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -337,6 +337,7 @@ export const ListedPersonFragmentDoc = gql`
 export const ConversationFragmentDoc = gql`
     fragment Conversation on Status {
   id
+  isReply
   inReplyTo {
     id
     text

@@ -5,12 +5,13 @@ import type { CombinedError } from 'urql';
 import { failureOf, isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { FriendPathDocument } from '../generated/later/graphql.ts';
-import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
+import type { PersonLineFragment } from '../generated/graphql.ts';
 import { colourOf, hueOf } from '../parts/colours.ts';
 import { countOf } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { Avatar, PersonLine } from './people/person-line.tsx';
 import { PersonPicker } from './people/person-picker.tsx';
+import { usePerson } from './people/use-person.ts';
 import '../styles/path.css';
 
 /** Longest path that is searched for: at first, and after the reader asked for a longer one. */
@@ -66,8 +67,7 @@ interface PathEndProps {
 }
 
 function PathEnd({ label, id, onPick }: PathEndProps): ReactNode {
-  const [result] = useSteadyQuery({ query: PersonByIdDocument, variables: { id: id ?? '' }, pause: id === null });
-  const person = result.data?.user ?? null;
+  const person = usePerson(id === null ? null : { id }) ?? null;
   return (
     <div className="path-end">
       <p className="faint">{label}</p>

@@ -4,6 +4,7 @@ import { friendPathResolvers } from './friend-path.ts';
 import { PeopleFunctions } from './friend-requests.ts';
 import { socialMutations } from './mutations.ts';
 import { socialQueries } from './queries.ts';
+import { isReply, markReplies } from './reply-marks.ts';
 import { userResolvers } from './user-fields.ts';
 
 const file = (name: string): string => `server/modules/social/${name}.graphql`;
@@ -18,11 +19,15 @@ export const noSocialGraph: Module = {
 export function socialGraph({ hasAccounts }: { readonly hasAccounts: boolean }): Module {
   return {
     files: [file('social'), ...(hasAccounts ? [file('people')] : [])],
-    laterFiles: ['declared', 'replies', 'notices', ...(hasAccounts ? ['mutes', 'own-notices'] : [])].map(file),
+    laterFiles: ['declared', 'replies', 'reply-marks', 'notices', ...(hasAccounts ? ['mutes', 'own-notices'] : [])].map(
+      file,
+    ),
     howToLeaveOut: 'leave out the built-in users and statuses with `extend schema @noSocial`',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
+      Status: { isReply },
     }),
+    afterCommand: markReplies,
     functions: (ofApp) => (hasAccounts ? new PeopleFunctions(ofApp) : ofApp),
   };
 }

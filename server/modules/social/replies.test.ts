@@ -39,6 +39,31 @@ describe('a reply', () => {
     expect(await gateway.data(thread, { id })).toEqual({
       status: { inReplyTo: null, replies: { totalCount: 0, nodes: [] } },
     });
+    await gateway.data('mutation($id: ID!) { updateStatus(input: { id: $id, text: "too" }) { __typename } }', { id });
+    await gateway.status(ada, 'three');
+    const marks = '{ statuses { nodes { isReply now: isReply(countsGone: false) properties } } }';
+    expect(await gateway.data(marks)).toEqual({
+      statuses: {
+        nodes: [
+          { isReply: false, now: false, properties: { text: 'three' } },
+          { isReply: true, now: false, properties: { text: 'too' } },
+        ],
+      },
+    });
+  });
+
+  test('is not known as one to whom a rule hides its association', async () => {
+    const gateway = new TestGateway(
+      schemaWith(`extend type User @subject @access(read: ["everybody"], write: ["self"])
+        extend type Status @access(read: ["everybody"], write: ["author"]) @access(field: "inReplyTo", read: ["author"])`),
+    );
+    const [ada, bob] = [await gateway.user('ada'), await gateway.user('bob')];
+    const id = await replied(gateway, { author: bob, text: 'two', inReplyTo: await gateway.status(ada, 'one') });
+    for (const subject of ['ada', 'bob']) {
+      gateway.subject = subject;
+      const answer = await gateway.data('query($id: ID!) { status(id: $id) { isReply } }', { id });
+      expect(answer).toEqual({ status: { isReply: subject === 'bob' } });
+    }
   });
 
   test('to nothing, or to a person, is refused and not posted', async () => {

@@ -465,13 +465,13 @@ export type UserListFilter = {
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type ConversationFragment = { id: string, isReply: boolean, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -631,7 +631,7 @@ export type FoundStatusesQueryVariables = Exact<{
 }>;
 
 
-export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFriendsQueryVariables = Exact<{
   id: string;
@@ -801,7 +801,7 @@ export type StatusQueryVariables = Exact<{
 }>;
 
 
-export type StatusQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+export type StatusQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
 
 export type StatusTextQueryVariables = Exact<{
   id: string;
@@ -835,7 +835,7 @@ export type RepliesQueryVariables = Exact<{
 }>;
 
 
-export type RepliesQuery = { status: { replies: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type RepliesQuery = { status: { replies: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
@@ -878,6 +878,7 @@ export const ListedPersonFragmentDoc = gql`
 export const ConversationFragmentDoc = gql`
     fragment Conversation on Status {
   id
+  isReply
   inReplyTo {
     id
     text

@@ -8,7 +8,7 @@ import { useUnsaved } from '../../parts/unsaved.tsx';
 import { FoundPerson } from '../people/person-line.tsx';
 import { PersonPicker } from '../people/person-picker.tsx';
 import { answerWhoActs, personPrompt, useActingPerson } from './acting-person.ts';
-import { useSending } from './attempts.ts';
+import { useSending, type Attempt } from './attempts.ts';
 import { perform } from './perform.ts';
 
 export function ActingPersonDialog(): ReactNode {
@@ -51,25 +51,25 @@ function JoinForm(): ReactNode {
   const { problem, setProblem, send } = useSending<Profile>();
   const name = unsaved.fields.name.trim();
   const handle = unsaved.fields.handle.trim();
-  const join = async (event: FormEvent): Promise<void> => {
+  const create = ({ key, ...input }: Attempt<Profile>) =>
+    perform({
+      document: CreatePersonDocument,
+      input,
+      done: `Profile created: ${name}`,
+      key,
+      mistakes: PROFILE_MISTAKES,
+    });
+  const join = (event: FormEvent): void => {
     event.preventDefault();
-    setProblem(null);
-    const outcome = await send({ name, handle }, ({ key }) =>
-      perform({
-        document: CreatePersonDocument,
-        input: { name, handle },
-        done: `Profile created: ${name}`,
-        key,
-        mistakes: PROFILE_MISTAKES,
-      }),
-    );
-    if ('failure' in outcome) return;
-    unsaved.forget();
-    const { user = null } = outcome.data.createUser ?? {};
-    if (user !== null) answerWhoActs(user);
+    send({ name, handle }, create, (outcome) => {
+      const user = 'data' in outcome ? outcome.data.createUser?.user : null;
+      if (!user) return;
+      unsaved.forget();
+      answerWhoActs(user);
+    });
   };
   return (
-    <form className="fields join" onSubmit={(event) => void join(event)} onChange={() => setProblem(null)}>
+    <form className="fields join" onSubmit={join} onChange={() => setProblem(null)}>
       <ProfileFields profile={unsaved.fields} onChange={unsaved.write} />
       <Problem text={problem} />
       <button type="submit" className="button">
@@ -87,7 +87,8 @@ interface Profile {
 /** The usual reasons why a profile is refused, by error code. */
 export const PROFILE_MISTAKES = {
   CONFLICT: 'This handle is taken.',
-  BAD_INPUT: 'A name cannot be blank, and a handle cannot contain spaces.',
+  BAD_INPUT:
+    'A name cannot be blank, and a handle has letters, digits and _, with single dots or hyphens between them.',
 };
 
 interface ProfileFieldsProps {

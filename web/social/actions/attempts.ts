@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import { newKey } from '#server/client/idempotency-key.ts';
 import { keepsKey } from '../../connection/failure.ts';
+import { useAction } from '../../parts/use-action.ts';
 import type { Outcome } from './perform.ts';
 
 /** Content to be written, with the idempotency key that makes all attempts one mutation. */
@@ -31,17 +32,20 @@ export class Attempts<Content extends object> {
   }
 }
 
-/** For a form that is sent: whether it is under way, and why it was refused. */
+/** `useAction` for a form whose content takes effect once, however often it is sent. */
 export function useSending<Content extends object>() {
   const [attempts] = useState(() => new Attempts<Content>());
-  const [isSending, setIsSending] = useState(false);
-  const [problem, setProblem] = useState<string | null>(null);
-  const send: Attempts<Content>['send'] = async (content, act) => {
-    setIsSending(true);
-    const outcome = await attempts.send(content, act);
-    setIsSending(false);
-    if ('failure' in outcome) setProblem(outcome.failure.text);
-    return outcome;
-  };
-  return { isSending, problem, setProblem, send };
+  const { run, ...state } = useAction();
+  /** `then` gets the outcome. */
+  const send = <Data>(
+    content: Content,
+    act: (attempt: Attempt<Content>) => Promise<Outcome<Data>>,
+    then: (outcome: Outcome<Data>) => void,
+  ): void =>
+    run(async () => {
+      const outcome = await attempts.send(content, act);
+      then(outcome);
+      if ('failure' in outcome) throw new Error(outcome.failure.text);
+    });
+  return { ...state, send };
 }

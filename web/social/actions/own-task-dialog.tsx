@@ -1,5 +1,5 @@
 import { useNavigate, useRouterState } from '@tanstack/react-router';
-import { useState, type ReactNode, type FormEvent } from 'react';
+import type { ReactNode, FormEvent } from 'react';
 import { type StatusTextQuery, StatusTextDocument } from '../../generated/later/graphql.ts';
 import { FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
@@ -56,28 +56,15 @@ function Deletion({ id }: { readonly id: string }): ReactNode {
 }
 
 function EditStatus({ id }: { readonly id: string }): ReactNode {
-  const [{ data, error, stale }, readAgain] = useSteadyQuery({ query: StatusTextDocument, variables: { id } });
-  // A version that was refused because somebody else has changed the status. The form begins again with the newer one.
-  const [refused, setRefused] = useState<string | null>(null);
-  const status = useLast(stale ? null : data?.status);
-  if (status !== null) {
-    const { version } = status;
-    const key = refused === null || refused === version ? 'first' : version;
-    return <StatusForm key={key} status={status} onConflict={setRefused} />;
-  }
-  if (data?.status === null) return <EmptyPanel>This status was deleted.</EmptyPanel>;
+  const [{ data, error }, readAgain] = useSteadyQuery({ query: StatusTextDocument, variables: { id } });
+  const status = useLast(data?.status);
+  if (status !== null) return <StatusForm status={status} />;
+  if (data !== undefined) return <EmptyPanel>This status was deleted.</EmptyPanel>;
   return error === undefined ? <Skeleton rows={1} kind="card" /> : <ErrorPanel error={error} onRetry={readAgain} />;
 }
 
-interface StatusFormProps {
-  readonly status: NonNullable<StatusTextQuery['status']>;
-  /** Somebody else has changed the status since this version, which the reader edited. */
-  readonly onConflict: (edited: string) => void;
-}
-
-function StatusForm(props: StatusFormProps): ReactNode {
-  // The status as it was when the reader began: a change by another tab in the meantime must not be overwritten.
-  const [status] = useState(props.status);
+/** If somebody else changes the text meanwhile, the form says so. A change that it has not shown is never overwritten. */
+function StatusForm({ status }: { readonly status: NonNullable<StatusTextQuery['status']> }): ReactNode {
   const unsaved = useUnsaved(`status ${status.id}`, { text: status.text });
   const { text } = unsaved.fields;
   const { isSending, problem, setProblem, send } = useSending();
@@ -85,21 +72,19 @@ function StatusForm(props: StatusFormProps): ReactNode {
     unsaved.forget();
     close();
   };
-  const save = async (event: FormEvent): Promise<void> => {
+  const save = (event: FormEvent): void => {
     event.preventDefault();
-    const wanted = text.trim();
-    if (isSending) return;
-    if (wanted === '') return setProblem('A status needs a text.');
-    if (wanted === status.text) return done();
-    const change = { text: wanted };
-    const outcome = await send(change, ({ key }) =>
-      updateStatus(status.id, 'Changed the status', { key, change, ifVersion: status.version }),
+    const change = { text: text.trim() };
+    if (change.text === '') return setProblem('A status needs a text.');
+    if (change.text === status.text) return done();
+    send(
+      change,
+      ({ key }) => updateStatus(status.id, 'Changed the status', { key, change, ifVersion: status.version }),
+      (outcome) => 'data' in outcome && done(),
     );
-    if ('data' in outcome) done();
-    else if (outcome.failure.code === 'CONFLICT') props.onConflict(status.version);
   };
   return (
-    <form className="edit" onSubmit={(event) => void save(event)}>
+    <form className="edit" onSubmit={save}>
       <UnsavedNote of={unsaved} />
       <textarea
         autoFocus

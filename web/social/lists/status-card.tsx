@@ -88,11 +88,8 @@ export function Author(props: { readonly author: StatusCardFragment['author'] })
 
 /** Above a reply: the status that it answers. */
 export function RepliedTo({ status }: Pick<StatusCardProps, 'status'>): ReactNode {
-  const { inReplyTo: asked, properties } = status;
-  if (!asked)
-    return (
-      properties['isReply'] === true && <p className="replied-to">In answer to a status that is deleted or hidden</p>
-    );
+  const { inReplyTo: asked, isReply } = status;
+  if (!asked) return isReply && <p className="replied-to">In answer to a status that is deleted or hidden</p>;
   return (
     <Link to="/s/$id" params={{ id: asked.id }} className="replied-to">
       In answer to <bdi>{asked.author?.name ?? 'a deleted user'}</bdi>: <q dir="auto">{beginningOf(asked.text, 500)}</q>

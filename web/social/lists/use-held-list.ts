@@ -116,7 +116,7 @@ function beginningAfter(start: string | null): Pick<Client, 'watch'> {
 }
 
 /** Leaves out the entries that have appeared above one that is shown. Those that follow the last one move nothing. */
-export function withoutNew<Node>(edges: readonly Edge<Node>[], shown: readonly Edge<Node>[]): readonly Edge<Node>[] {
+function withoutNew<Node>(edges: readonly Edge<Node>[], shown: readonly Edge<Node>[]): readonly Edge<Node>[] {
   const keyOf = ({ cursor, node }: Edge<Node>): string => node?.id ?? cursor;
   const known = new Set(shown.map(keyOf));
   const last = edges.findLastIndex((edge) => known.has(keyOf(edge)));

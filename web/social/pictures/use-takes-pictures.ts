@@ -1,25 +1,10 @@
-import { useEffect } from 'react';
-import { graph } from '../../connection/page-client.ts';
+import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { PictureFieldsDocument } from '../../generated/later/graphql.ts';
-import { Observable, useObservable } from '../../parts/observable.ts';
-
-const takesPictures = new Observable<boolean | null>(null);
 
 /** Whether people and statuses have pictures; null until a node has answered. They have none if an app has declared something else under their names. */
 export function useTakesPictures(): boolean | null {
-  const isKnown = useObservable(takesPictures);
-  useEffect(() => {
-    if (isKnown !== null) return;
-    graph.query(PictureFieldsDocument).then(
-      ({ post, person }) => {
-        const isTaken = [post, person].every((type) => type?.inputFields?.some(isPictureField) ?? false);
-        takesPictures.set(isTaken);
-      },
-      // The next form asks again.
-      () => undefined,
-    );
-  }, [isKnown]);
-  return isKnown;
+  const [{ data }] = useSteadyQuery({ query: PictureFieldsDocument });
+  return data ? [data.post, data.person].every((type) => type?.inputFields?.some(isPictureField)) : null;
 }
 
 interface Field {
