@@ -19,6 +19,8 @@ export function useTitle(title: string | null): void {
     const [general, own] = [document.title, `${title} · Instaface`];
     document.title = own;
     // What the page showed may be deleted. The next page may have set its title already.
-    return () => void (document.title === own && (document.title = general));
+    return () => {
+ if (document.title === own) document.title = general;
+ };
   }, [title]);
 }
