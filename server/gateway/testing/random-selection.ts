@@ -2,7 +2,7 @@ import { getNamedType, isCompositeType, isInterfaceType, isObjectType } from 'gr
 import type { GraphQLNamedType, GraphQLSchema } from 'graphql';
 
 const depthMax = 5;
-const listArguments = ['first', 'after', 'last', 'before', 'since', 'until', 'where', 'orderBy', 'thenBy'];
+const listArguments = new Set(['first', 'after', 'last', 'before', 'since', 'until', 'where', 'orderBy', 'thenBy']);
 
 /** A random selection set of the type, with aliases, repeated fields and fragments. */
 export function randomSelection(
@@ -20,8 +20,7 @@ export function randomSelection(
   if (!isObjectType(type) && !isInterfaceType(type)) return '';
   const fields = Object.values(type.getFields()).filter(
     ({ args, type: of }) =>
-      args.every(({ name }) => listArguments.includes(name)) &&
-      (depth < depthMax || !isCompositeType(getNamedType(of))),
+      args.every(({ name }) => listArguments.has(name)) && (depth < depthMax || !isCompositeType(getNamedType(of))),
   );
   const chosen = ['__typename'];
   for (let count = 1 + draw(4); count > 0 && fields.length > 0; count--) {
