@@ -347,7 +347,9 @@ export class ClusterClients {
     read: { readonly one: EntityId; readonly other: EntityId; readonly invoke: number },
   ): void {
     const { one, other, invoke } = read;
-    const [entity, , , edge] = values.map(({ value }) => value);
+    // Cached values come before fetched ones, and a sorted list adds the entities of others.
+    const entity = values.find(({ key }) => key.kind === 'entity' && key.id === one)?.value;
+    const edge = values.find(({ key }) => key.kind === 'association' && key.from === one)?.value;
     const input = { kind: 'read' } as const;
     const end = this.#world.nowUs;
     if (entity?.kind === 'entity' && entity.entity !== null && this.#people.includes(one)) {
