@@ -28,8 +28,8 @@ keepFocus();
 guardDoubleClicks();
 // Before anything asks for it, so that the state of the cluster is shown soon.
 connection.retryNow();
-// Pages about people wait for it.
-void urqlClient.query(DeclaredDocument, {}).toPromise();
+// Pages about people wait for it. It stays open for all of them.
+urqlClient.query(DeclaredDocument, {}).subscribe(() => undefined);
 const showsCluster = location.pathname === `${pagePath}/cluster` || matchMedia('(min-width: 1200px)').matches;
 loadAhead(showsCluster ? 0 : 2_000);
 

@@ -27,7 +27,7 @@ export function DeletionForm({ user }: { readonly user: string | null }): ReactN
     const remove = async (): Promise<void> => {
       for (const id of takesStatuses ? await statusesOf(user) : [])
         await graph.mutate(DeleteStatusDocument, { input: { id } });
-      deleteLater({ kind: 'profile', id: user });
+      void deleteLater({ kind: 'profile', id: user });
     };
     return (
       <AccountForm does="Delete my profile" tone="danger" act={remove}>

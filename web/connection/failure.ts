@@ -29,9 +29,6 @@ const TEXTS: Record<string, string> = {
   HISTORY_GONE: 'That part of the history is gone.',
 };
 
-const RETRY_FIRST_MS = 1_000;
-const RETRY_MAX_MS = 30_000;
-
 /** Whether a retry may succeed although nothing else was done. */
 export function willPass(error: CombinedError): boolean {
   return isTransient({ message: error.message, extensions: { code: failureOf(error).code } });
@@ -40,11 +37,6 @@ export function willPass(error: CombinedError): boolean {
 /** Whether the failure means that the URL contains an invalid id. */
 export function isNoId(error: CombinedError): boolean {
   return failureOf(error).code === 'BAD_INPUT';
-}
-
-/** How long to wait before a retry. `failuresBefore`: consecutive failures before this one. */
-export function retryWaitMs(failuresBefore: number): number {
-  return Math.min(RETRY_FIRST_MS * 2 ** failuresBefore, RETRY_MAX_MS);
 }
 
 /**

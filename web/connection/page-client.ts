@@ -44,7 +44,7 @@ function rootOf(icon: HTMLLinkElement | null): string {
   return new URL('.', href).href.replace(/\/$/, '');
 }
 
-/** How long a query is tried before the page says that it failed. The page repeats it later (`useSteadyQuery`). */
+/** How long a query is tried before the page says that it failed. */
 const QUERY_TIMEOUT_MS = 10_000;
 
 /** True while the connected node is unplugged or the cluster does not accept changes. Queries then accept whatever data the node has. */
@@ -114,8 +114,6 @@ export const graph = connect(nodeRoot, {
   onOpen,
   atLeast: wantedIndex,
   patienceMs: QUERY_TIMEOUT_MS,
-  // What is there is shown at once. The page asks for the rest later (`useSteadyQuery`).
-  takesPartial: true,
   // Readers may watch a node that is cut off. The page says so, and offers another one.
   leavesSilent: false,
 });
@@ -135,16 +133,6 @@ export function followSession(actAs: (person: Session['person']) => void): void 
 
 /** The page's one connection. */
 export const { connection } = graph;
-
-/** Calls back whenever the page has connected to a node. */
-export function onConnected(act: () => void): () => void {
-  let wasLive = connection.state.kind === 'live';
-  return connection.onChange(() => {
-    const isLive = connection.state.kind === 'live';
-    if (isLive && !wasLive) act();
-    wasLive = isLive;
-  });
-}
 
 /** How a mutation is sent: in `sending` of its context. */
 export type SendingOptions = Pick<Operation, 'keepalive' | 'timeoutMs' | 'unansweredMs'>;

@@ -466,7 +466,7 @@ export const ClusterStateDocument = gql`
 }
     ` as unknown as DocumentNode<ClusterStateSubscription, ClusterStateSubscriptionVariables>;
 export const DeclaredDocument = gql`
-    query Declared {
+    query Declared @live {
   declared {
     social
     entityTypes {

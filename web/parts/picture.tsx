@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { connection, onConnected, nodeRoot } from '../connection/page-client.ts';
+import { connection, nodeRoot } from '../connection/page-client.ts';
 
 /** Whether the value of a property refers to a picture, whatever the schema declares it as. */
 export function isPicture(value: unknown): value is string {
@@ -33,7 +33,10 @@ function loadElsewhere(image: HTMLImageElement, path: string): void {
     image.src = src;
     return;
   }
-  const stop = onConnected(() => {
+  let wasAway = connection.state.kind !== 'live';
+  const stop = connection.onChange(() => {
+    wasAway ||= connection.state.kind !== 'live';
+    if (!wasAway || connection.state.kind !== 'live') return;
     stop();
     if (image.isConnected) image.src = `${connection.origin}/${path}`;
   });

@@ -20,7 +20,7 @@ export function useTitle(title: string | null): void {
     document.title = own;
     // What the page showed may be deleted. The next page may have set its title already.
     return () => {
- if (document.title === own) document.title = general;
- };
+      if (document.title === own) document.title = general;
+    };
   }, [title]);
 }

@@ -14,7 +14,7 @@ import {
   type StatusCardFragment,
 } from '../generated/graphql.ts';
 import { countOf, formatKnown } from '../parts/format.ts';
-import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, Pending } from '../parts/states.tsx';
 import { showFailure } from '../parts/toasts.ts';
 import { Composer, EgoPreview } from '../chunks.tsx';
 import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
@@ -135,10 +135,7 @@ function Statuses({
 
 function MostConnected(): ReactNode {
   const [result, readAgain] = useSteadyQuery({ query: MostConnectedDocument });
-  if (result.data === undefined) {
-    if (result.error === undefined) return <Skeleton rows={10} kind="line" />;
-    return <ErrorPanel error={result.error} onRetry={readAgain} />;
-  }
+  if (result.data === undefined) return <Pending rows={10} error={result.error} onRetry={readAgain} />;
   const people = result.data.mostConnected.flatMap((person) => (person === null ? [] : [person]));
   if (people.length === 0) return <EmptyPanel>Nobody has friends yet.</EmptyPanel>;
   return (

@@ -1478,7 +1478,7 @@ export const FriendPathDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<FriendPathQuery, FriendPathQueryVariables>;
 export const PictureFieldsDocument = gql`
-    query PictureFields {
+    query PictureFields @live {
   post: __type(name: "PostStatusInput") {
     ...FieldTypes
   }

@@ -3,7 +3,7 @@ import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { CreatePersonDocument, SomePeopleDocument } from '../../generated/later/graphql.ts';
 import { Field } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
-import { Problem } from '../../parts/states.tsx';
+import { ErrorPanel, Problem } from '../../parts/states.tsx';
 import { useUnsaved } from '../../parts/unsaved.tsx';
 import { FoundPerson } from '../people/person-line.tsx';
 import { PersonPicker } from '../people/person-picker.tsx';
@@ -31,8 +31,9 @@ export function ActingPersonDialog(): ReactNode {
 const SUGGESTED = 5;
 
 function Suggestions(): ReactNode {
-  const [result] = useSteadyQuery({ query: SomePeopleDocument, variables: { count: SUGGESTED } });
+  const [result, readAgain] = useSteadyQuery({ query: SomePeopleDocument, variables: { count: SUGGESTED } });
   const people = (result.data?.randomUsers ?? []).filter((person) => person !== null);
+  if (result.error !== undefined) return <ErrorPanel error={result.error} onRetry={readAgain} />;
   return (
     <ul className="suggestions" style={{ minBlockSize: `${SUGGESTED * 40}px` }}>
       {people.map((person) => (

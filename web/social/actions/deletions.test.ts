@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { toasts, UNDO_MS } from '../../parts/toasts.ts';
 import { actAs, actingPerson } from './acting-person.ts';
 import { deleteLater, unfriendLater } from './deletions.ts';
+import { foreseenEdges } from './own-edges.ts';
 import { deleting } from './own-tools.ts';
 import type * as Perform from './perform.ts';
 
@@ -32,14 +33,14 @@ afterEach(() => {
 });
 
 test('a status is hidden at once, and deleted when it can no longer be taken back', async () => {
-  deleteLater({ kind: 'status', id: 's1' });
+  void deleteLater({ kind: 'status', id: 's1' });
   expect([[...deleting.get()], sent]).toEqual([['s1'], []]);
   await vi.advanceTimersByTimeAsync(UNDO_MS);
   expect([[...deleting.get()], sent]).toEqual([['s1'], [{ id: 's1' }]]);
 });
 
 test('what was taken back is shown again, and stays', async () => {
-  deleteLater({ kind: 'profile', id: 'ada' });
+  void deleteLater({ kind: 'profile', id: 'ada' });
   expect(actingPerson.get()).toBeNull();
   toasts.get()[0]?.undo?.();
   await vi.advanceTimersByTimeAsync(2 * UNDO_MS);
@@ -55,13 +56,13 @@ test('a friendship ends later, and may then begin again', async () => {
   await vi.advanceTimersByTimeAsync(UNDO_MS);
   expect(sent).toEqual([]);
   unfriendLater(ada, bob);
-  expect([...deleting.get()]).toEqual(['friend bob']);
-  await vi.advanceTimersByTimeAsync(UNDO_MS);
-  expect([[...deleting.get()], sent]).toEqual([[], [{ user: 'ada', friend: 'bob' }]]);
+  expect(foreseenEdges.get()).toMatchObject([{ to: 'bob', isPresent: false, isPending: true }]);
+  await vi.advanceTimersByTimeAsync(2 * UNDO_MS);
+  expect([foreseenEdges.get(), sent]).toEqual([[], [{ user: 'ada', friend: 'bob' }]]);
 });
 
 test('a page that is closed deletes at once, and only once', async () => {
-  deleteLater({ kind: 'status', id: 's1' });
+  void deleteLater({ kind: 'status', id: 's1' });
   page.dispatchEvent(new Event('pagehide'));
   await vi.advanceTimersByTimeAsync(2 * UNDO_MS);
   expect(sent).toEqual([{ id: 's1' }]);
@@ -69,7 +70,7 @@ test('a page that is closed deletes at once, and only once', async () => {
 
 test('what the cluster refuses to delete is shown again', async () => {
   outcome = { failure: {} };
-  deleteLater({ kind: 'status', id: 's1' });
+  void deleteLater({ kind: 'status', id: 's1' });
   await vi.advanceTimersByTimeAsync(UNDO_MS);
   expect([...deleting.get()]).toEqual([]);
 });

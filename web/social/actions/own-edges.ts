@@ -1,7 +1,6 @@
 import { graph } from '../../connection/page-client.ts';
 import { Observable, useObservable } from '../../parts/observable.ts';
 import { useActingPerson, type ActingPerson } from './acting-person.ts';
-import type { Outcome } from './perform.ts';
 
 /** The associations of the acting person that buttons show and change. The last four exist only in clusters with accounts. */
 export const OWN_EDGE_TYPES = ['friend', 'likes', 'asks', 'askedby', 'blocks', 'mutes'] as const;
@@ -31,8 +30,8 @@ export function useOwnEdge(type: OwnEdgeType, to: string, isStored: boolean): Ow
   return foreseen ?? { isPresent: isStored, isPending: false };
 }
 
-/** Shows a change at once, until it is refused or the live queries show it. */
-export async function foresee(sent: Promise<Outcome<unknown>>, change: ChangedEdge): Promise<void> {
+/** Shows a change at once, until the live queries show it. It is taken back if `sent` has no `data`. */
+export async function foresee(sent: Promise<object>, change: ChangedEdge): Promise<void> {
   const pending = { ...change, isPending: true };
   const done = { ...change, isPending: false };
   foreseenEdges.set([...foreseenEdges.get(), pending]);

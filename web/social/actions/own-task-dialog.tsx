@@ -36,7 +36,7 @@ function Deletion({ id }: { readonly id: string }): ReactNode {
   const isShown = useRouterState({ select: ({ location }) => location.pathname.endsWith(`/${id}`) });
   const remove = async (): Promise<void> => {
     close();
-    deleteLater({ kind: 'status', id });
+    void deleteLater({ kind: 'status', id });
     // Leave the page of the deleted status.
     if (isShown && me !== null) await navigate({ to: '/u/$id', params: { id: me.id } });
   };

@@ -8,5 +8,5 @@ interface OwnTask {
 
 export const ownTask = new Observable<OwnTask | null>(null);
 
-/** What the reader has deleted, by id, also while this can still be taken back: statuses and profiles, which are hidden, and friendships. */
+/** What the reader has deleted, by id, also while this can still be taken back: statuses and profiles. They are hidden. */
 export const deleting = new Observable<ReadonlySet<string>>(new Set());

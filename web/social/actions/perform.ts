@@ -16,7 +16,7 @@ export interface Repeated {
 }
 
 /** The result of a document with one mutation. */
-type Committed = Readonly<Record<string, { readonly commit: CommitNoteFragment } | null>>;
+export type Committed = Readonly<Record<string, { readonly commit: CommitNoteFragment } | null>>;
 
 export interface Act<Data extends Committed> {
   readonly document: TypedDocumentNode<Data, { input: never }>;

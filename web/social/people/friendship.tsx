@@ -8,12 +8,10 @@ import {
   UnfriendDocument,
   ChangeEntitiesDocument,
 } from '../../generated/later/graphql.ts';
-import { useObservable } from '../../parts/observable.ts';
 import { askWhoActs, useActingPerson, type ActingPerson } from '../actions/acting-person.ts';
-import { friendshipWith, unfriendLater } from '../actions/deletions.ts';
+import { unfriendLater } from '../actions/deletions.ts';
 import { rememberOwnFriend } from '../actions/own-friends.ts';
 import { foresee, useOwnEdge, type OwnEdgeType } from '../actions/own-edges.ts';
-import { deleting } from '../actions/own-tools.ts';
 import { perform, type Repeated } from '../actions/perform.ts';
 import { useAsksForFriends } from '../use-declared.ts';
 import { useAvoided } from './use-avoided.ts';
@@ -34,9 +32,8 @@ export function Friendship({ person, isBrief = false }: FriendshipProps): ReactN
   const asks = useOwnEdge('asks', id, Boolean(data?.asks));
   const askedBy = useOwnEdge('askedby', id, Boolean(data?.askedby));
   const blocks = useOwnEdge('blocks', id, Boolean(data?.blocks));
-  const isEnding = useObservable(deleting).has(friendshipWith(id));
   if (me?.id === id || hasRequests === null) return null;
-  const isPending = isEnding || [friend, asks, askedBy, blocks].some((edge) => edge.isPending);
+  const isPending = [friend, asks, askedBy, blocks].some((edge) => edge.isPending);
   const isOff = isPending || (me !== null && data === undefined);
   // The first button stays the same element when its text changes, so that it keeps the focus.
   const button = (text: string, act: (me: ActingPerson) => void, icon?: ReactNode): ReactNode => (
