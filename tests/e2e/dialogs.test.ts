@@ -104,6 +104,7 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
     const change = `mutation { updateStatus(input: { id: "${status}", properties: { text: "By another" } }) { commit { index } } }`;
     await askForData(String(suite.cluster.urls[1]), change);
     await dialog.getByRole('button', { name: 'Save' }).click();
+    await dialog.getByText(/changed in the meantime/).waitFor();
     await dialog.getByText(/it was changed elsewhere since/).waitFor();
     expect(await text.inputValue()).toBe('By me');
     await text.press('Control+Enter');

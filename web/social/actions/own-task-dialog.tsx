@@ -1,5 +1,5 @@
 import { useNavigate, useRouterState } from '@tanstack/react-router';
-import type { ReactNode, FormEvent } from 'react';
+import { useState, type ReactNode, type FormEvent } from 'react';
 import { type StatusTextQuery, StatusTextDocument } from '../../generated/later/graphql.ts';
 import { FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
@@ -63,11 +63,13 @@ function EditStatus({ id }: { readonly id: string }): ReactNode {
   return error === undefined ? <Skeleton rows={1} kind="card" /> : <ErrorPanel error={error} onRetry={readAgain} />;
 }
 
-/** If somebody else changes the text meanwhile, the form says so. A change that it has not shown is never overwritten. */
+/** If somebody else changes the text meanwhile, the form says so, and the first attempt to save is refused. */
 function StatusForm({ status }: { readonly status: NonNullable<StatusTextQuery['status']> }): ReactNode {
   const unsaved = useUnsaved(`status ${status.id}`, { text: status.text });
   const { text } = unsaved.fields;
   const { isSending, problem, setProblem, send } = useSending();
+  // The version that the reader has begun to change. Null: they have changed none, or were told of a newer one.
+  const [edited, setEdited] = useState<string | null>(null);
   const done = (): void => {
     unsaved.forget();
     close();
@@ -79,8 +81,8 @@ function StatusForm({ status }: { readonly status: NonNullable<StatusTextQuery['
     if (change.text === status.text) return done();
     send(
       change,
-      ({ key }) => updateStatus(status.id, 'Changed the status', { key, change, ifVersion: status.version }),
-      (outcome) => 'data' in outcome && done(),
+      ({ key }) => updateStatus(status.id, 'Changed the status', { key, change, ifVersion: edited ?? status.version }),
+      (outcome) => ('data' in outcome ? done() : outcome.failure.code === 'CONFLICT' && setEdited(null)),
     );
   };
   return (
@@ -95,6 +97,7 @@ function StatusForm({ status }: { readonly status: NonNullable<StatusTextQuery['
         value={text}
         onChange={(event) => {
           unsaved.write({ text: event.target.value });
+          setEdited(edited ?? status.version);
           setProblem(null);
         }}
       />
