@@ -162,6 +162,60 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     }
   });
 
+  it('stay under the pointer when one above them goes, and new ones come into view on request', async () => {
+    const url = suite.cluster.urls[0] ?? '';
+    const write = async (text: string): Promise<string> => {
+      const input = `{ author: "${suite.graph.people[2]?.id}", text: "${text}" }`;
+      type Posted = { postStatus: { status: { id: string } } };
+      return (await askForData<Posted>(url, `mutation { postStatus(input: ${input}) { status { id } } }`)).postStatus
+        .status.id;
+    };
+    await write('Below');
+    const above = await write('Above');
+    const { page, close } = await openAs(0);
+    const like = page.getByRole('article', { name: 'Status: Below' }).locator('[data-like]');
+    await page.getByLabel(/^Post as/).waitFor();
+    await page.getByRole('article', { name: 'Status: Below' }).getByRole('button', { name: 'Share' }).waitFor();
+    await like.hover();
+    const before = (await like.boundingBox())?.y ?? 0;
+    await askForData(url, `mutation { deleteStatus(input: { id: "${above}" }) { deletedId } }`);
+    await page.getByText('Above', { exact: true }).waitFor({ state: 'detached' });
+    expect(Math.abs(((await like.boundingBox())?.y ?? 0) - before)).toBeLessThan(2);
+
+    await page.evaluate('scrollTo(0, 900)');
+    await write('Newest');
+    await page.getByRole('button', { name: '1 new status' }).click();
+    const newest = page.getByRole('article', { name: 'Status: Newest' });
+    await expect.poll(async () => (await newest.boundingBox())?.y).toBeGreaterThan(0);
+    expect(await page.locator('[data-gap]').count()).toBe(0);
+    await close();
+  });
+
+  it('make a friend once at a double click, and keep a reply whose status has gone', async () => {
+    const { page, close } = await openAs(3, `/u/${suite.graph.people[4]?.id}`);
+    await page.getByRole('button', { name: 'Add friend', disabled: false }).click();
+    const unfriend = page.getByRole('button', { name: 'Unfriend', disabled: false });
+    await unfriend.waitFor();
+    await page.mouse.down({ clickCount: 2 });
+    await page.mouse.up({ clickCount: 2 });
+    expect(await unfriend.count()).toBe(1);
+
+    await page.locator('[data-open]').last().click();
+    await page.getByLabel(/^Reply as/).fill('Half a thought');
+    const id = page.url().split('/').at(-1);
+    await askForData(suite.cluster.urls[0] ?? '', `mutation { deleteStatus(input: { id: "${id}" }) { deletedId } }`);
+    await page.getByText('Your reply was not sent: Half a thought').waitFor();
+    // No node can correct the list that Back shows.
+    for (const node of suite.cluster.nodes) node.signal('SIGSTOP');
+    await page.goBack();
+    await page.locator('[data-card]').first().waitFor();
+    const links = await page.locator(`a[href$="/s/${id}"]`).count();
+    for (const node of suite.cluster.nodes) node.signal('SIGCONT');
+    expect(links).toBe(0);
+    await close();
+    await suite.cluster.waitUntilReady();
+  });
+
   it('stand beside a graph that has the new friend of the reader', async () => {
     const url = suite.cluster.urls[0] ?? '';
     const people = ['Kim', 'Lou'].map((name) => ({

@@ -47,7 +47,7 @@ export function OwnAccount(): ReactNode {
           Sign out
         </button>
         <button type="button" className="button" aria-disabled={isSending} onClick={() => run(signOutEverywhere)}>
-          Sign out everywhere
+          {isSending ? 'Not signed out yet' : 'Sign out everywhere'}
         </button>
       </p>
       <Problem text={problem} />
@@ -56,7 +56,10 @@ export function OwnAccount(): ReactNode {
 }
 
 async function signOutEverywhere(): Promise<void> {
-  await graph.mutate('mutation { signOutEverywhere }');
+  // Leaving the page would drop it while it waits for a node.
+  const ask = (event: Event): void => event.preventDefault();
+  addEventListener('beforeunload', ask);
+  await graph.mutate('mutation { signOutEverywhere }').finally(() => removeEventListener('beforeunload', ask));
   confirmAfterLoad('You are signed out everywhere.');
   void graph.signOut();
 }

@@ -5,7 +5,7 @@ import { connection, useConnection } from '../connection/page-client.ts';
 import { currentToken } from '../connection/token.ts';
 import { NodeViewDocument } from '../generated/later/graphql.ts';
 import { countOf, formatDuration } from '../parts/format.ts';
-import { showToast } from '../parts/toasts.ts';
+import { dismissToast, showToast } from '../parts/toasts.ts';
 import { useNow } from '../parts/time.tsx';
 import { useChooseNode } from '../shell/connection-chip.tsx';
 import { AGED_MS } from './cluster-health.tsx';
@@ -84,6 +84,9 @@ const ASK_EVERY_MS = 3_000;
 /** An unplugged node does not come back by itself. */
 const UNPLUGGED_ASK_EVERY_MS = 1_000;
 
+/** The toast that tells of the last move. It is wrong once the page is at a node that is cut off again. */
+let movedToast = 0;
+
 /** The id of a node that takes part in the cluster; null if none answers so. Undefined until the nodes were asked. */
 type OtherNode = string | null | undefined;
 
@@ -97,13 +100,21 @@ function useOtherNode(id: string, isUnplugged: boolean): OtherNode {
   const onAsked = useEffectEvent((found: string | null) => {
     const last = lastWell.id;
     const isChosen = last === null ? new URLSearchParams(location.search).get('via') === id : last !== id;
-    if (found === null || isChosen) return setOther(found);
+    if (found === null || isChosen || lastWell.isNow) return setOther(found);
     lastWell.id = found;
     connection.choose(found);
     const text = `${id} ${isUnplugged ? 'is unplugged' : 'has lost the other nodes'}. You are connected to ${found} now.`;
-    showToast({ tone: 'ok', text, note: '', retry: null, undo: () => choose(id), undoLabel: `Stay with ${id}` });
+    movedToast = showToast({
+      tone: 'ok',
+      text,
+      note: '',
+      retry: null,
+      undo: () => choose(id),
+      undoLabel: `Stay with ${id}`,
+    });
   });
   useEffect(() => {
+    dismissToast(movedToast);
     const left = new AbortController();
     const look = async (): Promise<void> => {
       const found = await nodeWithLeader(id, AbortSignal.timeout(ASK_EVERY_MS));

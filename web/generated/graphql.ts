@@ -512,7 +512,7 @@ export const PersonByIdDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonByIdQuery, PersonByIdQueryVariables>;
 export const PersonByHandleDocument = gql`
-    query PersonByHandle($handle: String!) {
+    query PersonByHandle($handle: String!) @live {
   user(handle: $handle) {
     ...PersonLine
   }
@@ -637,7 +637,7 @@ export const SomePersonDocument = gql`
 }
     ` as unknown as DocumentNode<SomePersonQuery, SomePersonQueryVariables>;
 export const SearchPeopleDocument = gql`
-    query SearchPeople($text: String!, $first: Int!) {
+    query SearchPeople($text: String!, $first: Int!) @live(throttle: 1000) {
   search(text: $text, first: $first) {
     ...PersonLine
   }

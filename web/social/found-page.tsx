@@ -47,39 +47,32 @@ export function FoundPage({ text, isOfStatuses }: FoundPageProps): ReactNode {
           ))}
         </nav>
       )}
-      {isEmpty ? <EmptyPanel>Write a name, a handle or a word into the search box above.</EmptyPanel> : null}
-      {isEmpty || isOfStatuses ? null : <FoundPeople text={text} />}
-      {isEmpty || !isOfStatuses ? null : <FoundStatuses text={text} />}
+      {isEmpty ? (
+        <EmptyPanel>Write a name, a handle or a word into the search box above.</EmptyPanel>
+      ) : (
+        <Found text={text} isOfStatuses={isOfStatuses} />
+      )}
     </div>
   );
 }
 
-function FoundPeople({ text }: { readonly text: string }): ReactNode {
-  return (
+function Found({ text, isOfStatuses }: FoundPageProps): ReactNode {
+  const common = { variables: { text }, empty: 'No matches.', isSearch: true, news: ['match', 'matches'] } as const;
+  return isOfStatuses ? (
     <PagedList
-      document={FoundPeopleDocument}
-      variables={{ text }}
-      pick={(data) => data.searchUsers}
-      render={(person) => <PersonLine person={person} />}
-      empty="No matches."
-      isSearch
-      news={['match', 'matches']}
-      skeleton="line"
-    />
-  );
-}
-
-function FoundStatuses({ text }: { readonly text: string }): ReactNode {
-  return (
-    <PagedList
+      {...common}
       document={FoundStatusesDocument}
-      variables={{ text }}
       pick={(data) => data.searchStatuses}
       render={(status) => <StatusCard status={status} />}
-      empty="No matches."
-      isSearch
-      news={['match', 'matches']}
       skeleton="card"
+    />
+  ) : (
+    <PagedList
+      {...common}
+      document={FoundPeopleDocument}
+      pick={(data) => data.searchUsers}
+      render={(person) => <PersonLine person={person} />}
+      skeleton="line"
     />
   );
 }

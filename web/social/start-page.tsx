@@ -120,7 +120,7 @@ function Statuses({
       document={RecentStatusesDocument}
       variables={{ heard }}
       pick={(data) => data.statuses}
-      empty="Nobody has posted yet."
+      empty={`Nobody has posted yet${heard ? ' whom you have not muted' : ''}.`}
     />
   ) : (
     <PagedList
@@ -128,7 +128,7 @@ function Statuses({
       document={PersonFeedDocument}
       variables={{ id: friendsOf, heard }}
       pick={(data) => data.user?.feed}
-      empty="Your friends have not posted yet. Add friends to see more here."
+      empty={`Your friends have not posted yet${heard ? ', or are muted' : ''}. Add friends to see more here.`}
     />
   );
 }

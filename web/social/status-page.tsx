@@ -1,6 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
-import type { CombinedError } from 'urql';
+import { useEffect, type ReactNode } from 'react';
 import { isNoId } from '../connection/failure.ts';
 import { useLast, useSteadyQuery } from '../connection/steady-query.ts';
 import { StatusDocument, StatusLikersDocument, type StatusQuery } from '../generated/later/graphql.ts';
@@ -11,10 +10,12 @@ import { useTitle } from '../parts/window.ts';
 import { Time } from '../parts/time.tsx';
 import { OwnProperties, Properties, StatusPictures } from '../chunks.tsx';
 import { useActingPerson } from './actions/acting-person.ts';
+import { posts } from './actions/own-posts.ts';
 import { updateStatus } from './actions/own-updates.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { Avatar, personSince } from './people/person-line.tsx';
 import { Author, Edited, RepliedTo, StatusActs } from './lists/status-card.tsx';
+import { forgetInLists } from './lists/use-held-list.ts';
 import { useWithCards } from './lists/use-with-cards.ts';
 import { Replies } from './replies.tsx';
 import { useSeesEngine } from '../parts/use-sees-engine.ts';
@@ -32,9 +33,17 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
   useTitle(status === null ? null : beginningOf(status.text, 60));
 
   if (status === null) {
+    const { error, fetching, stale } = result;
+    const isFailure = error !== undefined && !isNoId(error);
     return (
       <div className="page">
-        <NoStatus id={id} error={result.error} isLoading={result.fetching || result.stale} onRetry={readNow} />
+        {isFailure ? (
+          <ErrorPanel error={error} onRetry={readNow} />
+        ) : fetching || stale ? (
+          <Skeleton rows={1} kind="head" />
+        ) : (
+          <NoStatus id={id} />
+        )}
       </div>
     );
   }
@@ -105,23 +114,20 @@ function Details({ status }: { readonly status: ShownStatus }): ReactNode {
   );
 }
 
-interface NoStatusProps {
-  readonly id: string;
-  readonly error: CombinedError | undefined;
-  readonly isLoading: boolean;
-  readonly onRetry: () => void;
-}
-
-function NoStatus(props: NoStatusProps): ReactNode {
-  if (props.error !== undefined && !isNoId(props.error))
-    return <ErrorPanel error={props.error} onRetry={props.onRetry} />;
-  if (props.isLoading) return <Skeleton rows={1} kind="head" />;
+function NoStatus({ id }: { readonly id: string }): ReactNode {
+  const { text } = posts.get({ author: useActingPerson()?.id ?? '', inReplyTo: id });
+  useEffect(() => forgetInLists(id), [id]);
   return (
     <EmptyPanel>
       <h1>Status not found</h1>
       <p>
-        The status <span className="figure">{props.id}</span> does not exist, or is hidden from you.
+        The status <span className="figure">{id}</span> does not exist, or is hidden from you.
       </p>
+      {text === '' ? null : (
+        <p className="written">
+          Your reply was not sent: <bdi>{text}</bdi>
+        </p>
+      )}
       <Link to="/">Back to home</Link>
     </EmptyPanel>
   );

@@ -12,8 +12,8 @@ export const telemetry = new TelemetryStore({
   },
 });
 
-/** The last node that the page was connected to while it took part in the cluster. */
-export const lastWell: { id: string | null } = { id: null };
+/** The last node that the page was connected to while it took part in the cluster, and whether that is so now. A hidden tab renders later. */
+export const lastWell: { id: string | null; isNow: boolean } = { id: null, isNow: false };
 
 /** Most pages only tell whether the nodes are well. Ten states a second would cost a node more than all their live queries. */
 const UNWATCHED_EVERY_MS = 2_000;
@@ -31,6 +31,7 @@ export function useClusterFeed(isWatched: boolean): void {
             connection.learn(cluster.nodes);
             const { nodeId } = connection.state.endpoint;
             const mayBeOld = isCutOff(cluster, nodeId);
+            lastWell.isNow = !mayBeOld;
             if (!mayBeOld) lastWell.id = nodeId;
             allowStale(mayBeOld, Number(cluster.nodes.find(({ id }) => id === nodeId)?.appliedIndex));
             telemetry.receive(cluster);

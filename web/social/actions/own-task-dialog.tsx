@@ -1,7 +1,7 @@
 import { useNavigate, useRouterState } from '@tanstack/react-router';
 import { useState, type ReactNode, type FormEvent } from 'react';
 import { type StatusTextQuery, StatusTextDocument } from '../../generated/later/graphql.ts';
-import { FormEnd } from '../../parts/form-parts.tsx';
+import { ActionForm, FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { useObservable } from '../../parts/observable.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
@@ -41,17 +41,9 @@ function Deletion({ id }: { readonly id: string }): ReactNode {
     if (isShown && me !== null) await navigate({ to: '/u/$id', params: { id: me.id } });
   };
   return (
-    <>
+    <ActionForm does="Delete" tone="danger" act={remove} onCancel={close}>
       <p>It disappears for everybody, with its likes. You can undo this for {UNDO_MS / 1_000} seconds.</p>
-      <div className="buttons">
-        <button type="button" className="button button-danger" onClick={() => void remove()}>
-          Delete
-        </button>
-        <button type="button" className="button" onClick={close}>
-          Cancel
-        </button>
-      </div>
-    </>
+    </ActionForm>
   );
 }
 

@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { useEffect, useRef, type ReactNode } from 'react';
 import { createRequest } from 'urql';
 import { wordFor } from '../../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
@@ -21,9 +21,22 @@ export function PagedList<Data, Variables, Node>(props: PagedListProps<Data, Var
 
 function OneList<Data, Variables, Node>(props: PagedListProps<Data, Variables, Node> & { readonly name: string }) {
   const { edges, error, hasMore, loadMore, newCount, showNew } = useHeldList(props.name, props);
+  const list = useRef<HTMLOListElement>(null);
+  const isAsked = useRef(false);
+  // The new entries come into view, wherever the reader has scrolled to.
+  useEffect(() => {
+    if (!isAsked.current) return;
+    isAsked.current = false;
+    for (const gap of list.current?.querySelectorAll('[data-gap]') ?? []) gap.remove();
+    list.current?.firstElementChild?.scrollIntoView({ block: 'nearest' });
+  }, [edges]);
+  const ask = (): void => {
+    isAsked.current = true;
+    showNew();
+  };
   return (
     <>
-      <NewPill onClick={showNew}>
+      <NewPill onClick={ask}>
         {newCount === 0 ? null : (
           <>
             <span className="figure">{newCount < NEW_MAX ? newCount : `${NEW_MAX}+`}</span> new{' '}
@@ -31,9 +44,11 @@ function OneList<Data, Variables, Node>(props: PagedListProps<Data, Variables, N
           </>
         )}
       </NewPill>
-      <ol className="paged">
+      <ol ref={list} className="paged">
         {edges?.map(({ cursor, node, time = '' }) => (
-          <li key={cursor}>{node === null ? null : props.render(node, time)}</li>
+          <li key={cursor} ref={leaveGap}>
+            {node === null ? null : props.render(node, time)}
+          </li>
         ))}
         {error !== undefined ? (
           <li>
@@ -51,6 +66,18 @@ function OneList<Data, Variables, Node>(props: PagedListProps<Data, Variables, N
       </ol>
     </>
   );
+}
+
+/** A row that goes from under the pointer, or from above it, leaves a gap until the pointer is off the list. So no click meets another entry. */
+function leaveGap(row: HTMLLIElement): () => void {
+  return () => {
+    if (!row.matches(':hover, :has(~ :hover)')) return;
+    const gap = document.createElement('li');
+    gap.dataset['gap'] = '';
+    gap.style.blockSize = `${row.offsetHeight}px`;
+    row.before(gap);
+    row.parentElement?.addEventListener('pointerleave', () => gap.remove(), { once: true });
+  };
 }
 
 /** A button that says what is new, if anything is. It floats over the list, so that nothing moves when it appears. */

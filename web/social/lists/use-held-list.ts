@@ -18,7 +18,8 @@ interface Edge<Node> {
   readonly time?: string;
   /** Those of the association, if the query asks for them. */
   readonly properties?: Readonly<Record<string, unknown>>;
-  readonly node: (Node & { readonly id?: string }) | null;
+  /** The items of a timeline have no id of their own. */
+  readonly node: (Node & { readonly id?: string; readonly status?: { readonly id: string } | null }) | null;
 }
 
 /** One page of a list as the API gives it. */
@@ -103,6 +104,12 @@ export function useHeldList<Data, Variables, Node>(name: string, options: HeldLi
   const heldWithin = isCurrent && shown ? shown.read.length - shown.edges.length : 0;
   const newCount = (newer?.countBefore ?? newer?.edges.length ?? 0) + heldWithin;
   return { edges: shown?.edges, hasMore: shown?.hasMore, error, loadMore, newCount, showNew };
+}
+
+/** Back must not show again what a page has found to be gone. */
+export function forgetInLists(id: string): void {
+  for (const [key, shown] of left)
+    left.set(key, { ...shown, edges: shown.edges.filter(({ node }) => (node?.id ?? node?.status?.id) !== id) });
 }
 
 /** Sends the first page of a list with this cursor. */

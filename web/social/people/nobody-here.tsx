@@ -1,7 +1,5 @@
 import { Link, Navigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { useQuery } from 'urql';
-import { PersonByHandleDocument } from '../../generated/graphql.ts';
 import { EmptyPanel, Skeleton } from '../../parts/states.tsx';
 import { personSearchOf } from '../../shell/page-search.ts';
 import { PersonLine } from './person-line.tsx';
@@ -9,16 +7,9 @@ import { usePersonSearch } from './person-picker.tsx';
 
 /** Shown for an unknown id. `/u/ada` leads to the person with the handle `ada`. Other texts may be names, so people are suggested. */
 export function NobodyHere({ id }: { readonly id: string }): ReactNode {
-  const handle = id.replace(/^@/, '');
-  const [{ data, fetching }] = useQuery({
-    query: PersonByHandleDocument,
-    variables: { handle },
-    requestPolicy: 'network-only',
-  });
-  const { people } = usePersonSearch(id);
-  const named = data?.user ?? null;
-  if (named !== null) return <Navigate to="/u/$id" params={{ id: named.id }} search={personSearchOf} replace />;
-  if (fetching) return <Skeleton rows={1} kind="head" />;
+  const { exact, people, isSearching } = usePersonSearch(id);
+  if (isSearching) return <Skeleton rows={1} kind="head" />;
+  if (exact !== null) return <Navigate to="/u/$id" params={{ id: exact.id }} search={personSearchOf} replace />;
   return (
     <EmptyPanel>
       <h1>User not found</h1>

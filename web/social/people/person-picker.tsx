@@ -85,25 +85,16 @@ type PersonSearch = ReturnType<typeof usePersonSearch>;
 export function usePersonSearch(text: string) {
   const wanted = useSettled(text.trim(), AFTER_TYPING_MS);
   const handle = wanted.replace(/^@/, '');
-  const isPaused = handle === '';
-  const [byName] = useQuery({
-    query: SearchPeopleDocument,
-    variables: { text: handle, first: FOUND_MAX },
-    pause: isPaused,
-    requestPolicy: 'cache-and-network',
-  });
-  const [byHandle] = useQuery({
-    query: PersonByHandleDocument,
-    variables: { handle },
-    pause: isPaused,
-    requestPolicy: 'cache-and-network',
-  });
-  if (isPaused) return { people: [], isSearching: text.trim() !== '', hasFailed: false };
+  const pause = handle === '';
+  const [byName] = useQuery({ query: SearchPeopleDocument, variables: { text: handle, first: FOUND_MAX }, pause });
+  const [byHandle] = useQuery({ query: PersonByHandleDocument, variables: { handle }, pause });
+  if (pause) return { exact: null, people: [], isSearching: text.trim() !== '', hasFailed: false };
   const exact = byHandle.data?.user ?? null;
   const named = (byName.data?.search ?? []).filter((person) => person !== null && person.id !== exact?.id);
   return {
+    exact,
     people: [...(exact === null ? [] : [exact]), ...named].slice(0, FOUND_MAX),
-    isSearching: byName.fetching || byHandle.fetching || wanted !== text.trim(),
+    isSearching: [byName, byHandle].some(({ fetching, stale }) => fetching || stale) || wanted !== text.trim(),
     hasFailed: byName.error !== undefined && exact === null,
   };
 }
