@@ -9,15 +9,17 @@ import { serveClient } from '#tests/e2e/served-client.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { elapse } from '#tests/support/elapse.ts';
 import { scheduledSeconds } from '#tests/support/load/process-usage.ts';
-import { waitFor } from '#tests/support/wait.ts';
 import { secondsOf } from './support/parameters.ts';
 import { atMost, type BenchRow } from './support/row.ts';
 
 const pages = 200;
 /** Each is opened at another time, so its list has other statuses. */
 const realPages = 10;
+/** So many actions of the bot make a graph of some 300 people. */
+const actionsBefore = 3_000;
 const botRate = 5;
-const warmUpMs = 15_000;
+/** Until the code of the node is compiled. */
+const warmUpMs = 45_000;
 
 interface Person {
   readonly id: string;
@@ -35,12 +37,9 @@ export async function run(): Promise<readonly BenchRow[]> {
   let writing: Promise<unknown> | undefined;
   try {
     const [{ url, pid } = await cluster.leader()] = await cluster.followers();
-    const people = await waitFor(
-      'enough people',
-      () => runBot({ ...bot, rate: 500, seed: Date.now(), count: 2_000 }).then(() => peopleAt(url)),
-      120_000,
-    );
-    writing = runBot({ ...bot, rate: botRate, seed: 1, count: null });
+    await runBot({ ...bot, rate: 500, seed: 1, count: actionsBefore });
+    const people = await peopleAt(url);
+    writing = runBot({ ...bot, rate: botRate, seed: 2, count: null });
     const idle = await coresOf(pid ?? 0);
     const received = { answers: 0, bytes: 0 };
     for (const group of Map.groupBy(people, (_, nth) => nth % realPages).values()) {
@@ -71,10 +70,11 @@ export async function run(): Promise<readonly BenchRow[]> {
   }
 }
 
-async function peopleAt(url: string): Promise<readonly Person[] | null> {
+async function peopleAt(url: string): Promise<readonly Person[]> {
   const query = `{ randomUsers(count: ${pages}) { id handle } }`;
   const { randomUsers } = await askForData<{ randomUsers: readonly Person[] }>(url, query);
-  return randomUsers.length === pages ? randomUsers : null;
+  if (randomUsers.length < pages) throw new Error(`the bot has made only ${randomUsers.length} people`);
+  return randomUsers;
 }
 
 async function coresOf(pid: number, onStart?: () => void): Promise<number> {

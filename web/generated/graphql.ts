@@ -184,11 +184,13 @@ export type PersonLineFragment = { id: string, handle: string, name: string, pro
 
 export type ConversationFragment = { id: string, isReply: boolean, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+
+export type OwnLikeFragment = { ownLike: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -243,7 +245,7 @@ export type PersonTimelineQueryVariables = Exact<{
 }>;
 
 
-export type PersonTimelineQuery = { user: { timeline: { countBefore?: number | null, edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonTimelineQuery = { user: { timeline: { countBefore?: number | null, edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PersonLikesQueryVariables = Exact<{
   id: string;
@@ -257,7 +259,7 @@ export type PersonLikesQueryVariables = Exact<{
 }>;
 
 
-export type PersonLikesQuery = { user: { likes: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonLikesQuery = { user: { likes: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type AvoidedPeopleQueryVariables = Exact<{
   me: string;
@@ -282,7 +284,7 @@ export type RecentStatusesQueryVariables = Exact<{
 }>;
 
 
-export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type RecentStatusesQuery = { statuses: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFeedQueryVariables = Exact<{
   id: string;
@@ -297,7 +299,7 @@ export type PersonFeedQueryVariables = Exact<{
 }>;
 
 
-export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFeedQuery = { user: { feed: { countBefore?: number | null, edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type MostConnectedQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -364,18 +366,25 @@ export const StatusCardFragmentDoc = gql`
   likedBy {
     totalCount
   }
-  ownLike: likedBy(where: $reader) {
-    totalCount
-  }
   ...Conversation
 }
     ` as unknown as DocumentNode<StatusCardFragment, unknown>;
+export const OwnLikeFragmentDoc = gql`
+    fragment OwnLike on Status {
+  ownLike: likedBy(where: $reader) {
+    totalCount
+  }
+}
+    ` as unknown as DocumentNode<OwnLikeFragment, unknown>;
 export const ListedStatusFragmentDoc = gql`
     fragment ListedStatus on StatusEdge {
   cursor
   time
   node {
     ...StatusCard
+  }
+  own: node {
+    ...OwnLike
   }
 }
     ` as unknown as DocumentNode<ListedStatusFragment, unknown>;
@@ -519,7 +528,7 @@ export const PersonByHandleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonByHandleQuery, PersonByHandleQueryVariables>;
 export const PersonTimelineDocument = gql`
-    query PersonTimeline($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query PersonTimeline($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   user(id: $id) {
     timeline(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -530,6 +539,9 @@ export const PersonTimelineDocument = gql`
           time
           status {
             ...StatusCard
+          }
+          own: status {
+            ...OwnLike
           }
         }
       }
@@ -542,9 +554,10 @@ export const PersonTimelineDocument = gql`
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonTimelineQuery, PersonTimelineQueryVariables>;
 export const PersonLikesDocument = gql`
-    query PersonLikes($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query PersonLikes($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   user(id: $id) {
     likes(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -561,6 +574,7 @@ export const PersonLikesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonLikesQuery, PersonLikesQueryVariables>;
 export const AvoidedPeopleDocument = gql`
     query AvoidedPeople($me: ID!, $type: String!) @live {
@@ -576,7 +590,7 @@ export const AvoidedPeopleDocument = gql`
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<AvoidedPeopleQuery, AvoidedPeopleQueryVariables>;
 export const RecentStatusesDocument = gql`
-    query RecentStatuses($reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query RecentStatuses($reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   statuses(
     where: $heard
     first: $first
@@ -597,9 +611,10 @@ export const RecentStatusesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
 export const PersonFeedDocument = gql`
-    query PersonFeed($id: ID!, $reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query PersonFeed($id: ID!, $reader: UserFilter!, $heard: StatusFilter, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   user(id: $id) {
     feed(where: $heard, first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -607,6 +622,9 @@ export const PersonFeedDocument = gql`
         cursor
         node {
           ...StatusCard
+        }
+        own: node {
+          ...OwnLike
         }
       }
       pageInfo {
@@ -618,9 +636,10 @@ export const PersonFeedDocument = gql`
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;
 export const MostConnectedDocument = gql`
-    query MostConnected @live(throttle: 2000) {
+    query MostConnected @live(throttle: 3000) {
   mostConnected(first: 10) {
     ...PersonLine
     friends {

@@ -4,7 +4,7 @@ import { FoundPeopleDocument, FoundStatusesDocument } from '../generated/later/g
 import { EmptyPanel } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
 import { PagedList } from './lists/paged-list.tsx';
-import { StatusCard } from './lists/status-card.tsx';
+import { statusCard } from './lists/status-card.tsx';
 import { PersonLine } from './people/person-line.tsx';
 
 export interface FoundPageProps {
@@ -63,7 +63,7 @@ function Found({ text, isOfStatuses }: FoundPageProps): ReactNode {
       {...common}
       document={FoundStatusesDocument}
       pick={(data) => data.searchStatuses}
-      render={(status) => <StatusCard status={status} />}
+      render={statusCard}
       skeleton="card"
     />
   ) : (

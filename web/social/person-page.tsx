@@ -195,9 +195,9 @@ function View(props: {
           document={PersonTimelineDocument}
           variables={{ id }}
           pick={(data) => data.user?.timeline}
-          render={({ kind, status, time }) =>
+          render={({ kind, status, own, time }) =>
             status === null ? null : (
-              <StatusCard status={status} {...(kind === 'LIKED' ? { liked: { name, time } } : {})} />
+              <StatusCard status={status} own={own} {...(kind === 'LIKED' ? { liked: { name, time } } : {})} />
             )
           }
           empty="No activity to show."
@@ -214,7 +214,7 @@ function View(props: {
           document={PersonLikesDocument}
           variables={{ id }}
           pick={(data) => data.user?.likes}
-          render={(status, time) => <StatusCard status={status} liked={{ name, time }} />}
+          render={(status, { own, time = '' }) => <StatusCard status={status} own={own} liked={{ name, time }} />}
           empty="No likes to show."
           skeleton="card"
           news={['like', 'likes']}

@@ -8,7 +8,7 @@ import { useHasAccounts } from '../connection/session.ts';
 import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
 import { Composer } from './actions/composer.tsx';
 import { PagedList } from './lists/paged-list.tsx';
-import { StatusCard } from './lists/status-card.tsx';
+import { statusCard } from './lists/status-card.tsx';
 import { useHaveReplies } from './use-declared.ts';
 
 /** The replies to a status, and the form for another one. */
@@ -37,7 +37,7 @@ function RepliesTo({ id }: { readonly id: string }): ReactNode {
         document={RepliesDocument}
         variables={{ id }}
         pick={(data) => data.status?.replies}
-        render={(status) => <StatusCard status={status} />}
+        render={statusCard}
         empty="No replies yet."
         skeleton="card"
         news={['reply', 'replies']}

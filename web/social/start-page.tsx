@@ -11,7 +11,6 @@ import {
   RecentStatusesDocument,
   SomePersonDocument,
   PersonFeedDocument,
-  type StatusCardFragment,
 } from '../generated/graphql.ts';
 import { countOf, formatKnown } from '../parts/format.ts';
 import { EmptyPanel, Pending } from '../parts/states.tsx';
@@ -21,7 +20,7 @@ import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { PersonLine } from './people/person-line.tsx';
 import { usePerson } from './people/use-person.ts';
-import { StatusCard } from './lists/status-card.tsx';
+import { statusCard } from './lists/status-card.tsx';
 import { useHasOwnTypes } from './use-declared.ts';
 import { useAvoided } from './people/use-avoided.ts';
 
@@ -112,8 +111,7 @@ function Statuses({
   // The cluster leaves muted people in these lists: others can read them too, and would see who is missing.
   const muted = [...(useAvoided('mutes')?.keys() ?? [])];
   const heard = muted.length === 0 ? null : { not: { author: { id: { in: muted } } } };
-  const render = (status: StatusCardFragment): ReactNode => <StatusCard status={status} />;
-  const common = { render, skeleton: 'card', news: ['status', 'statuses'], ownAdditions: posted } as const;
+  const common = { render: statusCard, skeleton: 'card', news: ['status', 'statuses'], ownAdditions: posted } as const;
   return friendsOf === undefined ? (
     <PagedList
       {...common}

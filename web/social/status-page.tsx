@@ -88,7 +88,7 @@ function StatusHead({ status }: { readonly status: ShownStatus }): ReactNode {
           <LinkedText text={status.text} />
         </h1>
         <StatusPictures of={status} />
-        <StatusActs status={status} />
+        <StatusActs status={status} own={status} />
       </div>
     </article>
   );

@@ -16,7 +16,7 @@ export const telemetry = new TelemetryStore({
 export const lastWell: { id: string | null; isNow: boolean } = { id: null, isNow: false };
 
 /** Most pages only tell whether the nodes are well. Ten states a second would cost a node more than all their live queries. */
-const UNWATCHED_EVERY_MS = 2_000;
+const UNWATCHED_EVERY_MS = 3_000;
 
 /** Subscribes to the state of the cluster while the component is mounted. `isWatched`: the page shows the cluster. */
 export function useClusterFeed(isWatched: boolean): void {

@@ -467,11 +467,13 @@ export type PersonLineFragment = { id: string, handle: string, name: string, pro
 
 export type ConversationFragment = { id: string, isReply: boolean, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null };
+
+export type OwnLikeFragment = { ownLike: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -631,7 +633,7 @@ export type FoundStatusesQueryVariables = Exact<{
 }>;
 
 
-export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFriendsQueryVariables = Exact<{
   id: string;
@@ -835,7 +837,7 @@ export type RepliesQueryVariables = Exact<{
 }>;
 
 
-export type RepliesQuery = { status: { replies: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, ownLike: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type RepliesQuery = { status: { replies: { countBefore?: number | null, edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, isReply: boolean, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null, inReplyTo: { id: string, text: string, author: { id: string, name: string } | null } | null, replies: { totalCount: number | null } | null } | null, own: { ownLike: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
@@ -905,18 +907,25 @@ export const StatusCardFragmentDoc = gql`
   likedBy {
     totalCount
   }
-  ownLike: likedBy(where: $reader) {
-    totalCount
-  }
   ...Conversation
 }
     ` as unknown as DocumentNode<StatusCardFragment, unknown>;
+export const OwnLikeFragmentDoc = gql`
+    fragment OwnLike on Status {
+  ownLike: likedBy(where: $reader) {
+    totalCount
+  }
+}
+    ` as unknown as DocumentNode<OwnLikeFragment, unknown>;
 export const ListedStatusFragmentDoc = gql`
     fragment ListedStatus on StatusEdge {
   cursor
   time
   node {
     ...StatusCard
+  }
+  own: node {
+    ...OwnLike
   }
 }
     ` as unknown as DocumentNode<ListedStatusFragment, unknown>;
@@ -1315,6 +1324,9 @@ export const FoundStatusesDocument = gql`
       node {
         ...StatusCard
       }
+      own: node {
+        ...OwnLike
+      }
     }
     pageInfo {
       ...NextPage
@@ -1324,9 +1336,10 @@ export const FoundStatusesDocument = gql`
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
 export const PersonFriendsDocument = gql`
-    query PersonFriends($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query PersonFriends($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   user(id: $id) {
     friends(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -1406,7 +1419,7 @@ export const UnfriendDocument = gql`
 }
     ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
 export const EgoMapDocument = gql`
-    query EgoMap($id: ID!, $first: Int!, $reach: Int!) @live(throttle: 2000) {
+    query EgoMap($id: ID!, $first: Int!, $reach: Int!) @live(throttle: 3000) {
   user(id: $id) {
     id
     name
@@ -1558,12 +1571,14 @@ export const StatusDocument = gql`
     query Status($id: ID!, $reader: UserFilter!) @live {
   status(id: $id) {
     ...StatusCard
+    ...OwnLike
     version
   }
 }
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
-${ConversationFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
+${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
 export const StatusTextDocument = gql`
     query StatusText($id: ID!) @live {
   status(id: $id) {
@@ -1574,7 +1589,7 @@ export const StatusTextDocument = gql`
 }
     ` as unknown as DocumentNode<StatusTextQuery, StatusTextQueryVariables>;
 export const StatusLikersDocument = gql`
-    query StatusLikers($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query StatusLikers($id: ID!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   status(id: $id) {
     likedBy(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -1591,7 +1606,7 @@ export const StatusLikersDocument = gql`
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;
 export const RepliesDocument = gql`
-    query Replies($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 500) @live(throttle: $throttle) {
+    query Replies($id: ID!, $reader: UserFilter!, $first: Int, $after: String, $last: Int, $before: String, $countsNew: Boolean! = false, $throttle: Int! = 2000) @live(throttle: $throttle) {
   status(id: $id) {
     replies(first: $first, after: $after, last: $last, before: $before) {
       countBefore(cursor: $before, max: 50) @include(if: $countsNew)
@@ -1608,6 +1623,7 @@ export const RepliesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${ConversationFragmentDoc}
+${OwnLikeFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
 export const EntityTypesDocument = gql`
     query EntityTypes {

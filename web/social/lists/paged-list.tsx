@@ -2,11 +2,10 @@ import { useEffect, useRef, type ReactNode } from 'react';
 import { createRequest } from 'urql';
 import { wordFor } from '../../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
-import { NEW_MAX, useHeldList, type HeldListOptions } from './use-held-list.ts';
+import { NEW_MAX, useHeldList, type Edge, type HeldListOptions } from './use-held-list.ts';
 
 export interface PagedListProps<Data, Variables, Node> extends HeldListOptions<Data, Variables, Node> {
-  /** `time`: when the edge was created. */
-  readonly render: (node: Node, time: string) => ReactNode;
+  readonly render: (node: Node, edge: Edge<Node>) => ReactNode;
   readonly empty: ReactNode;
   /** What one new entry is called, and what several are. */
   readonly news: readonly [one: string, many: string];
@@ -45,9 +44,9 @@ function OneList<Data, Variables, Node>(props: PagedListProps<Data, Variables, N
         )}
       </NewPill>
       <ol ref={list} className="paged">
-        {edges?.map(({ cursor, node, time = '' }) => (
-          <li key={cursor} ref={leaveGap}>
-            {node === null ? null : props.render(node, time)}
+        {edges?.map((edge) => (
+          <li key={edge.cursor} ref={leaveGap}>
+            {edge.node === null ? null : props.render(edge.node, edge)}
           </li>
         ))}
         {error !== undefined ? (

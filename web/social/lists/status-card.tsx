@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Heart } from 'lucide-react';
-import type { StatusCardFragment } from '../../generated/graphql.ts';
+import type { OwnLikeFragment, StatusCardFragment } from '../../generated/graphql.ts';
 import { beginningOf, countOf, formatKnown, formatTime } from '../../parts/format.ts';
 import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
@@ -14,13 +14,18 @@ import { useOwnEdge } from '../actions/own-edges.ts';
 
 interface StatusCardProps {
   readonly status: StatusCardFragment;
+  readonly own?: OwnLikeFragment | null | undefined;
   /** Why the list of a person contains a status by another one: who liked it, and when. */
   readonly liked?: { readonly name: string; readonly time: string };
 }
 
+/** Renders an entry of a list of statuses. */
+export function statusCard(status: StatusCardFragment, { own }: Pick<StatusCardProps, 'own'>): ReactNode {
+  return <StatusCard status={status} own={own} />;
+}
+
 /** A status in a list. The keys j and k move along the elements with `data-card`. */
-export function StatusCard(props: StatusCardProps): ReactNode {
-  const { status, liked } = props;
+export function StatusCard({ status, own, liked }: StatusCardProps): ReactNode {
   if (useObservable(deleting).has(status.id)) return null;
   return (
     <article className="card" data-card tabIndex={-1} aria-label={`Status: ${beginningOf(status.text, 80)}`}>
@@ -51,7 +56,7 @@ export function StatusCard(props: StatusCardProps): ReactNode {
             />
           </p>
           <StatusPictures of={status} />
-          <StatusActs status={status} />
+          <StatusActs status={status} own={own} />
         </div>
       </div>
     </article>
@@ -59,10 +64,10 @@ export function StatusCard(props: StatusCardProps): ReactNode {
 }
 
 /** What a reader can do with a status, in one row. */
-export function StatusActs({ status }: { readonly status: StatusCardFragment }): ReactNode {
+export function StatusActs({ status, own }: StatusCardProps): ReactNode {
   return (
     <div className="card-acts">
-      <LikeButton status={status} />
+      <LikeButton status={status} own={own} />
       <StatusTools status={status} />
     </div>
   );
@@ -97,8 +102,8 @@ export function RepliedTo({ status }: Pick<StatusCardProps, 'status'>): ReactNod
   );
 }
 
-function LikeButton({ status }: Pick<StatusCardProps, 'status'>): ReactNode {
-  const isStored = status.ownLike?.totalCount === 1;
+function LikeButton({ status, own }: StatusCardProps): ReactNode {
+  const isStored = own?.ownLike?.totalCount === 1;
   const { isPresent: isLiked, isPending } = useOwnEdge('likes', status.id, isStored);
   const stored = status.likedBy?.totalCount ?? null;
   const count = stored === null ? null : stored - Number(isStored) + Number(isLiked);

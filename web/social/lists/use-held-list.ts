@@ -9,15 +9,18 @@ import type { Client } from '#server/client/client.ts';
 import { useLiveList } from '#server/client/react.ts';
 import { send } from '../../connection/page-client.ts';
 import { useSteadyQuery } from '../../connection/steady-query.ts';
+import type { OwnLikeFragment } from '../../generated/graphql.ts';
 import { keepLatest } from '../../parts/keep-latest.ts';
 import { useWithCards } from './use-with-cards.ts';
 
-interface Edge<Node> {
+export interface Edge<Node> {
   readonly cursor: string;
   /** When the edge was created. Absent if the list is not one of associations. */
   readonly time?: string;
   /** Those of the association, if the query asks for them. */
   readonly properties?: Readonly<Record<string, unknown>>;
+  /** Whether the reader likes the node, if that is a status. */
+  readonly own?: OwnLikeFragment | null;
   /** The items of a timeline have no id of their own. */
   readonly node: (Node & { readonly id?: string; readonly status?: { readonly id: string } | null }) | null;
 }
@@ -54,7 +57,7 @@ interface Shown<Node> {
 
 const PAGE_SIZE = 20;
 /** The variables of the query for new entries. In a busy list its answer always changes, so it is sent less often. */
-const NEWS = { last: 1, countsNew: true, throttle: 2_000 };
+const NEWS = { last: 1, countsNew: true, throttle: 3_000 };
 /** The documents count new entries up to this number. */
 export const NEW_MAX = 50;
 /** By history entry and list, so that Back shows a list as the reader left it, and they find their position again. */

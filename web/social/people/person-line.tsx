@@ -43,7 +43,7 @@ export function PersonLine(props: { readonly person: PersonLineFragment; readonl
 }
 
 /** Renders a member of a list with the time at which they became one. */
-export function personSince(person: PersonLineFragment, time: string): ReactNode {
+export function personSince(person: PersonLineFragment, { time = '' }: { readonly time?: string }): ReactNode {
   return (
     <PersonLine person={person}>
       <Time iso={time} />
