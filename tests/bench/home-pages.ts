@@ -43,8 +43,7 @@ export async function run(): Promise<readonly BenchRow[]> {
     const idle = await coresOf(pid ?? 0);
     const received = { answers: 0, bytes: 0 };
     for (const group of Map.groupBy(people, (_, nth) => nth % realPages).values()) {
-      const [first = { id: '', handle: '' }] = group;
-      const operations = await operationsOfHome(browser, url, first);
+      const [first, operations] = await operationsOfHome(browser, url, group);
       for (const { id, handle } of group) {
         const own = operations.replaceAll(`"${first.id}"`, `"${id}"`).replaceAll(`"@${first.handle}"`, `"@${handle}"`);
         clients.push(follow(url, JSON.parse(own) as readonly SubscribePayload[], received));
@@ -85,8 +84,13 @@ async function coresOf(pid: number, onStart?: () => void): Promise<number> {
   return (scheduledSeconds(pid) - before) / secondsOf(30);
 }
 
-/** The operations, as JSON, that the home page of a person has open once it holds back a new status. */
-async function operationsOfHome(browser: Browser, url: string, person: Person): Promise<string> {
+/** The operations, as JSON, that the home page of one of these people has open once it holds back a new status. */
+async function operationsOfHome(
+  browser: Browser,
+  url: string,
+  [person, ...others]: readonly Person[],
+): Promise<readonly [Person, string]> {
+  if (person === undefined) throw new Error('the bot has deleted a whole group');
   const { page, close } = await openPage(browser);
   const open = new Map<string, unknown>();
   page.on('websocket', (socket) =>
@@ -98,11 +102,14 @@ async function operationsOfHome(browser: Browser, url: string, person: Person): 
   );
   await actAs(page, person.id);
   await page.goto(url);
-  await page.getByRole('button', { name: /^Notifications/ }).waitFor();
   await page.getByRole('button', { name: /new statuses/ }).waitFor();
   const operations = JSON.stringify([...open.values()]);
   await close();
-  return operations;
+  const { user } = await askForData<{ user: unknown }>(url, `{ user(id: "${person.id}") { id } }`);
+  // The bot may have deleted them.
+  if (user === null) return operationsOfHome(browser, url, others);
+  if (!operations.includes('query Mentions')) throw new Error('the page has not asked for notifications');
+  return [person, operations];
 }
 
 function follow(
