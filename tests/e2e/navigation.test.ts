@@ -77,6 +77,23 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
+  it('stop counting new statuses at fifty, and show the newest on request', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
+    await page.goto(`${suite.cluster.urls[0]}/`);
+    const first = page.locator('[data-card]').first();
+    const top = await first.getAttribute('aria-label');
+    for (let nth = 1; nth <= 55; nth++) await post(suite.graph.people[1]?.id, `Flood ${nth}`);
+    const pill = page.getByRole('button', { name: '50+ new statuses' });
+    await pill.waitFor();
+    expect(await first.getAttribute('aria-label')).toBe(top);
+    await pill.click();
+    await first.filter({ hasText: 'Flood 55' }).waitFor();
+    await post(suite.graph.people[1]?.id, 'After the flood');
+    await page.getByRole('button', { name: '1 new status' }).waitFor();
+    expect(troubles).toEqual([]);
+    await close();
+  });
+
   it('are left by a click on a node in the ring beside them, and Back returns', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/?monitor=ring`);

@@ -53,6 +53,8 @@ interface Shown<Node> {
   readonly top: string | null;
   /** The cursor after which the list begins. Null: there is no entry before `top`. */
   readonly start: string | null;
+  /** There are more new entries than are counted, so the list has stopped asking for them. */
+  readonly isFarBehind?: boolean;
 }
 
 const PAGE_SIZE = 20;
@@ -72,9 +74,9 @@ export function useHeldList<Data, Variables, Node>(name: string, options: HeldLi
   const { query, variables } = useWithCards<Data, object>(options.document, options.variables);
 
   const top = shown?.top ?? null;
-  const pause = top === null || isSearch;
+  const pause = top === null || isSearch || shown?.isFarBehind === true;
   const [news] = useSteadyQuery({ query, variables: { ...variables, ...NEWS, before: top }, pause });
-  const newer = news.data === undefined || news.stale ? undefined : (pick(news.data) ?? null);
+  const newer = pause || news.data === undefined || news.stale ? undefined : (pick(news.data) ?? null);
   const start = newer === undefined ? (shown?.start ?? null) : (newer?.edges[0]?.cursor ?? null);
 
   const [openings, setOpenings] = useState(0);
@@ -91,7 +93,7 @@ export function useHeldList<Data, Variables, Node>(name: string, options: HeldLi
   const isStartKnown = pause || newer !== undefined || news.error !== undefined;
   const isCurrent = isStartKnown && list.data !== undefined && !isLoading && !isShort;
   const showNew = (): void => {
-    setShown(shown && { ...shown, top: null, start: null });
+    setShown(shown && { ...shown, top: null, start: null, isFarBehind: false });
     setOpenings(openings + 1);
   };
   const [lastAdditions, setLastAdditions] = useState(ownAdditions);
@@ -101,11 +103,12 @@ export function useHeldList<Data, Variables, Node>(name: string, options: HeldLi
   } else if (isCurrent && list.edges !== shown?.read) {
     const edges = top === null ? list.edges : withoutNew(list.edges, shown?.edges ?? []);
     // An empty list has nothing that could move.
-    const place = edges[0] === undefined ? { top: null, start: null } : { top: top ?? edges[0].cursor, start };
-    setShown({ edges, read: list.edges, hasMore, ...place });
-  }
+    const place =
+      edges[0] === undefined ? { top: null, start: null } : { ...shown, top: top ?? edges[0].cursor, start };
+    setShown({ ...place, edges, read: list.edges, hasMore });
+  } else if (shown && newer?.countBefore === NEW_MAX) setShown({ ...shown, start, isFarBehind: true });
   const heldWithin = isCurrent && shown ? shown.read.length - shown.edges.length : 0;
-  const newCount = (newer?.countBefore ?? newer?.edges.length ?? 0) + heldWithin;
+  const newCount = shown?.isFarBehind ? NEW_MAX : (newer?.countBefore ?? newer?.edges.length ?? 0) + heldWithin;
   return { edges: shown?.edges, hasMore: shown?.hasMore, error, loadMore, newCount, showNew };
 }
 
