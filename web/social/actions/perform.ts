@@ -1,4 +1,4 @@
-import type { TypedDocumentNode } from 'urql';
+import { CombinedError, type TypedDocumentNode } from 'urql';
 import { newKey } from '#server/client/idempotency-key.ts';
 import { failureOf, type Failure } from '../../connection/failure.ts';
 import { urqlClient, type SendingOptions } from '../../connection/page-client.ts';
@@ -77,7 +77,7 @@ export async function perform<Data extends Committed>(act: Act<Data>): Promise<O
     showToast({ tone: 'ok', text: `${act.done}${by}`, note, retry: null, undo: act.undo });
     return { data };
   }
-  const failure = explained(error === undefined ? NOTHING_ANSWERED : failureOf(error), act.mistakes);
+  const failure = explained(failureOf(error ?? new CombinedError({})), act.mistakes);
   const isUsual = failure.code in MISTAKES;
   if (refused !== undefined) {
     showToast({
@@ -94,14 +94,6 @@ export async function perform<Data extends Committed>(act: Act<Data>): Promise<O
 function cachedNameOf(id: string): string {
   return urqlClient.readQuery(PersonByIdDocument, { id })?.data?.user?.name ?? 'somebody else';
 }
-
-const NOTHING_ANSWERED: Failure = {
-  text: 'The server sent an empty reply.',
-  code: 'INTERNAL_SERVER_ERROR',
-  requestId: null,
-  mayHaveHappened: true,
-  isFinal: false,
-};
 
 function explained(failure: Failure, mistakes: Mistakes | null = {}): Failure {
   const text = mistakes?.[failure.code] ?? MISTAKES[failure.code];

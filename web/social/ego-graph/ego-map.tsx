@@ -4,7 +4,6 @@ import { connection } from '../../connection/page-client.ts';
 import { isPicture } from '../../parts/picture.tsx';
 import { countOf } from '../../parts/format.ts';
 import { useTheme } from '../../parts/theme.ts';
-import { useDelayed } from '../../parts/use-delayed.ts';
 import { useMedia } from '../../parts/window.ts';
 import type { Size } from '../../parts/use-width.ts';
 import { EgoSelection } from './ego-tools.tsx';
@@ -108,8 +107,14 @@ function useMapMotion(people: readonly MapPerson[], { width, height }: Size, vie
 /** The pictures of people, by their ids. The map is painted again when they arrive. */
 function useAvatars(people: readonly MapPerson[], paint: () => void): ReadonlyMap<string, HTMLImageElement> {
   const [avatars] = useState(() => new Map<string, HTMLImageElement>());
-  const paintSoon = useDelayed(paint, 50);
+  const paintNow = useEffectEvent(paint);
   useEffect(() => {
+    // Pictures that arrive together are painted together.
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const paintSoon = (): void => {
+      clearTimeout(timer);
+      timer = setTimeout(paintNow, 50);
+    };
     avatars.clear();
     for (const { id, properties: { picture } = {} } of people) {
       if (!isPicture(picture)) continue;
@@ -117,7 +122,7 @@ function useAvatars(people: readonly MapPerson[], paint: () => void): ReadonlyMa
       image.addEventListener('load', paintSoon);
       avatars.set(id, image);
     }
-  }, [people, avatars, paintSoon]);
+  }, [people, avatars]);
   return avatars;
 }
 
