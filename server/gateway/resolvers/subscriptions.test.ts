@@ -220,10 +220,8 @@ describe('the cluster', () => {
     expect(await next(stream)).toEqual({ data: { cluster: { term: 2 } } });
     expect(performance.now() - fromMs).toBeGreaterThan(190);
     await stream.return();
-    const tooSlow = gateway
-      .subscribe('subscription { cluster(throttle: 60001) { term } }')
-      .then((refused) => next(refused));
-    expect(JSON.stringify(await tooSlow.catch(String))).toContain('throttle must be from 0 to 60000');
+    const tooSlow = async () => next(await gateway.subscribe('subscription { cluster(throttle: 60001) { term } }'));
+    expect(JSON.stringify(await tooSlow().catch(String))).toContain('throttle must be from 0 to 60000');
   });
 
   test('is sent only when the selected fields have changed', async () => {
