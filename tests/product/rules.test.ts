@@ -35,7 +35,9 @@ import { withLongForms } from './site/long-forms.ts';
 const { RULES_SEED: chosen, RULES_SEEDS: count } = process.env;
 const seedsFrom = (first: number, length: number): readonly number[] => Array.from({ length }, (_, nth) => first + nth);
 /** These have every feature between them. After a change of the draws, choose others by what a run of RULES_SEED prints. */
-const coveringSeeds = [13_000, 12_000, 10_000, 8_000, 7_000, 13_001, 12_001, 10_001, 8_001, 13_002, 13_006, 6_008];
+const coveringSeeds = [
+  13_000, 12_000, 10_000, 8_000, 7_000, 13_001, 12_001, 10_001, 8_001, 13_002, 13_006, 6_008, 12_006,
+];
 /** Seeds from each of these on draw further features. */
 const firstSeeds = [4_000, 6_000, 7_000, 8_000, 10_000, 12_000, 13_000];
 const seeds =
