@@ -1083,7 +1083,7 @@ export type EntityThroughConnection = {
   readonly nodes: ReadonlyArray<Maybe<Entity>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
+  /** The number of entries that meet `where`, `since` and `until`. Null if too many would have to be counted one by one. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
@@ -2441,7 +2441,7 @@ export type StatusThroughConnection = {
   readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
+  /** The number of entries that meet `where`, `since` and `until`. Null if too many would have to be counted one by one. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 
@@ -2591,7 +2591,7 @@ export type TimelineConnection = {
   readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
-  /** The number of entries that meet `where`, `since` and `until`. Null if more than 1,000 would have to be counted one by one, or too many checked. */
+  /** The number of entries that meet `where`, `since` and `until`. Null if too many would have to be counted one by one. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
 };
 

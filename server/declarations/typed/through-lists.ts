@@ -52,7 +52,7 @@ function listText(type: string, known: KnownDefinitions): string {
     type Holder { list(${argumentsText({ filter, order })}): ${connection} }
     "A page of the ${type} entities at the ends of some paths."
     type ${connection} {
-      "The number of entries that meet \`where\`, \`since\` and \`until\`. Null if more than 1,000 would have to be counted one by one, or too many checked."
+      "The number of entries that meet \`where\`, \`since\` and \`until\`. Null if too many would have to be counted one by one."
       totalCount: Int
       ${countBeforeField}
       "Whether entries may be missing, because a list on the way is longer than the \`width\` of the field."

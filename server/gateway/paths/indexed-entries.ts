@@ -80,7 +80,7 @@ export class IndexedEntries implements Stream {
       kind: 'indexed',
       type: asked.ends.field.itemType,
       where: [...where, ...inTime(asked)],
-      order: [...asked.order.orders, listOrder],
+      order: asked.order.orders.length > 0 ? asked.order.orders : [listOrder],
     };
   }
 
@@ -108,7 +108,7 @@ export class IndexedEntries implements Stream {
   *#heads(length: number): Waiting<readonly Entry[] | null> {
     if (this.#hasEnded) return [];
     const [{ unfiltered, work }, last] = [this.#asked.ends.reader, this.#last];
-    const after = last && { value: [...(last.values ?? []).map(String), indexValue(edgeTime, last.time)], id: last.to };
+    const after = last && { value: last.values?.map(String) ?? [indexValue(edgeTime, last.time)], id: last.to };
     // All lists are asked, so that all missing indexes are built.
     const found = this.#lists.map((list) => {
       if (this.#left < 0) return undefined;

@@ -56,14 +56,15 @@ export class EntryOrder {
     this.isByEdge = this.#edgeFields.some((field) => field !== undefined);
   }
 
-  /** Entries with the same values are newest first. */
+  /** As in every list, entities with the same values are sorted by their ids, in the direction of the last order. */
   compare(left: Compared, right: Compared): number {
-    return (
-      this.compareValues(left, right) || (this.#repeats ? compareEntries(left, right) : comparePositions(left, right))
-    );
+    const last = this.orders.at(-1);
+    if (last === undefined) return this.#repeats ? compareEntries(left, right) : comparePositions(left, right);
+    const byEntity = this.#compareValues(left, right) || (last.isDescending ? -1 : 1) * (left.to - right.to);
+    return byEntity || (this.#repeats ? compareEntries(left, right) : 0);
   }
 
-  compareValues(left: Compared, right: Compared): number {
+  #compareValues(left: Compared, right: Compared): number {
     for (let index = 0; index < this.orders.length; index++) {
       const one = this.#valueAt(left, index);
       const other = this.#valueAt(right, index);

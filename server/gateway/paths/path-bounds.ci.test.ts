@@ -1,5 +1,6 @@
 // Goal: each bound of lists along paths holds at its value, and nothing is left out in silence. Method: graphs in memory of just that size.
 import { expect, test, vi } from 'vitest';
+import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { Reader } from '../context/reader.ts';
 import { PathGraph, pathSchema, type Link } from '../testing/path-graph.ts';
 import { at, type Data } from '../testing/test-gateway.ts';
@@ -58,7 +59,7 @@ test('the newest entries of a list are followed up to the width, and the connect
   expect(await listOf(graph, `${merged}`)).toEqual({ isCut: true, nodes: nodes('p4', 'p3', 'p2', 'p1') });
 });
 
-test('totalCount ends at 1,000, unless the counts of the lists tell it', async () => {
+test('totalCount counts long lists, also those that overlap or have a condition', async () => {
   const graph = await graphWith(1_001, (post, index) => [['ada', 'wrote', post, index]]);
   expect(await listOf(graph, `own(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 1_000 });
   await graph.create('Post', ['other']);
@@ -70,8 +71,23 @@ test('totalCount ends at 1,000, unless the counts of the lists tell it', async (
   expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: 1_001 });
   expect(await listOf(graph, 'feed { totalCount }', 'person(name: "cyd")')).toEqual({ totalCount: 1_002 });
   for (const list of [`own(since: ${timeText(0)})`, 'both'])
-    expect(await listOf(graph, `${list} { totalCount }`)).toEqual({ totalCount: null });
+    expect(await listOf(graph, `${list} { totalCount }`)).toEqual({ totalCount: 1_001 });
   expect(await listOf(graph, 'unranked { totalCount }')).toEqual({ totalCount: 1_000 });
+});
+
+test('totalCount ends at 10,000, unless the counts of the lists tell it, and an entity is found by its id beyond that', async () => {
+  const graph = await graphWith(10_001, (post, index) => [['ada', 'wrote', post, index]]);
+  expect(await listOf(graph, `own(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 10_000 });
+  expect(await listOf(graph, `own(since: ${timeText(0)}) { totalCount }`)).toEqual({ totalCount: null });
+  expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: 10_001 });
+  const where = `where: { id: { eq: "${encodeGlobalId('Post', graph.idOf('p0'))}" } }`;
+  expect(await listOf(graph, `both(${where}) { totalCount nodes { name } }`)).toEqual({
+    totalCount: 1,
+    nodes: nodes('p0'),
+  });
+  // Counts leave the query enough look-ups for its other fields.
+  const counts = names('c', 12).map((alias) => `${alias}: unranked { totalCount }`);
+  expect((await graph.execute(`{ person(name: "ada") { ${counts.join(' ')} } }`)).errors).toBeUndefined();
 });
 
 test('a count with `since` loads hardly more of a list than its recent entries', async () => {

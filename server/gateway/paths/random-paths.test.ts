@@ -1,6 +1,7 @@
 // Goal: every page of a list along paths is right, whatever its paths, arguments and rules are, while the graph grows. Method: random fields and
 // graphs with many equal times. Each page is compared with a reference that tries every way. `PATHS_SEED` repeats a run.
 import { expect, test } from 'vitest';
+import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { isFullLength, scaled } from '#consensus/collections/testing/scale.ts';
 import { drawer } from '../testing/answer-comparison.ts';
 import { NaivePaths, type Arrival, type NaiveField } from '../testing/naive-paths.ts';
@@ -142,11 +143,18 @@ class Trial {
   question(item: Kind | 'Entity') {
     const [field, type] = item === 'Post' ? ['boostedBy', 'boostedby'] : ['muted', 'mutes'];
     const leadsToRank = (name: string) => this.seenNext(name, type).some((to) => rankOf(to) === 1);
+    const named = [0, 1].map(() => this.one(item === 'Post' ? posts : people));
+    const ids = named.map((name) => encodeGlobalId(item, this.graph.idOf(name)));
     const conditions: readonly (readonly [string, (name: string) => boolean])[] = [
+      [`where: { id: { in: ${JSON.stringify(ids)} } }`, (name) => named.includes(name)],
+      ['where: { id: { isMe: true } }', (name) => name === this.graph.subject],
       ['where: { rank: { gt: 0 } }', (name) => rankOf(name) > 0],
       [`where: { ${field}: { some: { rank: { eq: 1 } } } }`, leadsToRank],
     ];
-    const [where, isMet] = item !== 'Entity' && this.draw(3) === 0 ? this.one(conditions) : ['', () => true];
+    const [where, isMet] =
+      item !== 'Entity' && this.draw(2) === 0
+        ? this.one(conditions.filter(([text]) => item === 'Person' || !text.includes('isMe')))
+        : ['', () => true];
     const keys = ['pathCount', 'distance', 'time', ...(item === 'Entity' ? [] : (['rank'] as const))] as const;
     const orders = [...new Set(Array.from({ length: this.one([0, 0, 0, 1, 2]) }, () => this.one(keys)))].map(
       (key) => [key, this.one([1, -1])] as const,
@@ -166,7 +174,8 @@ class Trial {
       isSorted: orders.length > 0,
       keeps: ({ node, time }: Arrival) => isMet(node) && time >= (since ?? 0) && time < (until ?? time + 1),
       compare: (left: Arrival, right: Arrival) =>
-        orders.reduce((order, [key, sign]) => order || sign * (valueOf(left, key) - valueOf(right, key)), 0),
+        orders.reduce((order, [key, sign]) => order || sign * (valueOf(left, key) - valueOf(right, key)), 0) ||
+        (orders.at(-1)?.[1] ?? 0) * (this.graph.idOf(left.node) - this.graph.idOf(right.node)),
     };
   }
 }
@@ -190,8 +199,10 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
     const reference = trial.reference();
     // Without repeats, a position is that of an end, whichever association leads there.
     const positionOf = (each: Arrival): Arrival => (field.repeats ? each : { ...each, from: '', type: '' });
+    const byTime = (left: Arrival, right: Arrival): number =>
+      isSorted && !field.repeats ? 0 : reference.newestFirst(positionOf(left), positionOf(right));
     const inOrder = (left: Arrival, right: Arrival): number =>
-      (isBackwards ? -1 : 1) * (compare(left, right) || reference.newestFirst(positionOf(left), positionOf(right)));
+      (isBackwards ? -1 : 1) * (compare(left, right) || byTime(left, right));
     const all = reference.list(field, owner, !isSorted).filter(keeps).sort(inOrder);
     const rest = all.filter((each) => last === undefined || inOrder(each, last) > 0);
     const edges = rest.slice(0, first).map(({ node, from, time, path, pathCount, distance }) => {

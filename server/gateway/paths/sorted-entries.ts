@@ -1,20 +1,19 @@
 /** The streams of a sorted list. A short one is read as a whole. A long one is found through the index of its type. */
-import { bound } from '#server/graph/bound.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
-import { hasAscendingIds, reversed, type Conditions, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { reversed, type Conditions, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { thresholds } from '#server/graph/query/thresholds.ts';
 import { associated } from '#server/graph/query/where.ts';
 import { anyOf } from '#server/graph/rules/logic.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
-import { growth } from '../context/edges-after.ts';
 import { quickItems } from '../context/long-work.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { conditionsForReader } from '../resolvers/caller-in-where.ts';
 import type { GraphReader } from '../context/reader.ts';
 import type { Ends } from './ends.ts';
 import {
+  DistinctEntries,
   entryOf,
   firstOf,
   isInTime,
@@ -25,7 +24,6 @@ import {
   type Sorted,
   type Stream,
 } from './entries.ts';
-import { inOrderOfTime } from './filters.ts';
 import type { EntryOrder } from './order.ts';
 import type { Walk } from './walk.ts';
 
@@ -39,9 +37,6 @@ export interface Asked extends Omit<Range, 'start'> {
   /** Whether the client may read the values by which an entity is found and sorted. */
   readonly isReadable: (id: EntityId) => MaybePromise<boolean>;
 }
-
-/** Up to this many entities with the same values are sorted by time. More are taken from the lists. */
-const tiedMax = bound(listLengthMax, { small: 3 });
 
 /** Gives the entries the values by which they are sorted. */
 export function withValues(
@@ -74,6 +69,27 @@ export function* allSorted(asked: Asked): Waiting<readonly Entry[]> {
   return yield* waitFor(withValues(asked, entries, visible));
 }
 
+/** The entries of the few entities that a condition names, with their values. It reads none of the last lists. Null: no condition names so few. */
+export function* allNamed(asked: Asked): Waiting<readonly Entry[] | null> {
+  const { ends, isReadable, where } = asked;
+  const { context, visible, work } = ends.reader;
+  const named = where.filter((each) => each.kind === 'ids' && each.ids.length <= thresholds.few);
+  // A width cuts the last lists of a sorted list, and only those lists tell where.
+  if (named.length === 0 || (asked.order.orders.length > 0 && ends.field.width < widthMax)) return null;
+  const [own] = yield* waitFor(conditionsForReader(context, named));
+  if (own?.kind !== 'ids') return null;
+  const ids = yield* waitFor(work.filter([...new Set(own.ids)], isReadable));
+  const found = yield* waitFor(work.map(ids, (id) => ends.entriesTo(id, -Infinity)));
+  const entries = new DistinctEntries(ends.field.repeats).addAll(found.flat()).all;
+  return yield* waitFor(
+    withValues(
+      asked,
+      entries.filter((entry) => isInTime(entry, asked)),
+      visible,
+    ),
+  );
+}
+
 /** Sorts only as many entries as are asked for. */
 export class SortedEntries implements Stream {
   readonly #asked: Asked;
@@ -98,20 +114,13 @@ export class SortedEntries implements Stream {
   }
 }
 
-/**
- * Asks for the entities of the type in their order, of those from which an association leads back to one of the owners.
- * The index has entities with the same values by id, and a path has them by time. So it takes all of these at once.
- */
+/** Asks for the entities of the type in their order, of those from which an association leads back to one of the owners. */
 export class EntriesOfType implements Stream {
   readonly #asked: Asked;
   readonly #query: Omit<IndexedQuery, 'after' | 'length'>;
   readonly #orElse: (start: Sorted<Position> | null) => Waiting<Stream>;
   #last: Sorted<Position> | null;
-  /** Whether all entries with the values of `#last` were returned. */
-  #isPastValues = false;
   #hasEnded = false;
-  /** Takes the entries with the values of `#last` from the lists, if they are many. */
-  #tied: Stream | null = null;
   /** Takes over if the index does not answer. */
   #instead: Stream | null = null;
 
@@ -169,84 +178,24 @@ export class EntriesOfType implements Stream {
   }
 
   *next(count: number): Waiting<readonly Entry[] | null> {
-    const entries = this.#instead
-      ? yield* this.#instead.next(count)
-      : this.#tied
-        ? yield* this.#nextTied(this.#tied, count)
-        : yield* this.#nextOfIndex(count);
-    this.#last = entries?.at(-1) ?? this.#last;
-    return entries;
-  }
-
-  *#nextOfIndex(count: number): Waiting<readonly Entry[] | null> {
-    const { ends, order } = this.#asked;
-    const { visible } = ends.reader;
-    for (let length = Math.min(count + 1, tiedMax); !this.#hasEnded; length = Math.min(growth * length, tiedMax)) {
-      const result = yield* waitFor(visible.query({ ...this.#query, after: this.#position(), length }));
-      if (result.kind !== 'ids') return yield* (this.#instead = yield* this.#orElse(this.#last)).next(count);
-      const ways = { path: 0, pathCount: 0, distance: 0 };
-      const found = yield* waitFor(
-        withValues(
-          this.#asked,
-          idsIn(result).map((id) => entryOf(positionAfter(0, id), ways)),
-          visible,
-        ),
-      );
-      const last = found.at(-1);
-      this.#hasEnded = last === undefined || (found.length < length && result.isPartial !== true);
-      // Further entities may have the values of the last one.
-      const whole =
-        last === undefined || this.#hasEnded ? found : found.filter((each) => order.compareValues(each, last) !== 0);
-      if (whole.length > 0) return yield* this.#entriesOf(whole);
-      if (last !== undefined && length === tiedMax) return yield* this.#beginTied(last, count);
-    }
-    return null;
-  }
-
-  /** Before or after all entities with the values of the last entry. */
-  #position(): IndexedQuery['after'] {
-    const values = this.#last?.values?.map(String);
-    if (values === undefined) return null;
-    const id = hasAscendingIds(this.#query) === this.#isPastValues ? Number.MAX_SAFE_INTEGER : 0;
-    return { value: values.length === 1 ? (values[0] ?? '') : values, id: id as EntityId };
-  }
-
-  /** An entity whose entry fails a condition is marked, at a position after all entries with its values. */
-  *#entriesOf(found: readonly Entry[]): Waiting<readonly Entry[]> {
-    const [{ ends, order, sign }, start] = [this.#asked, this.#last];
-    const entryAt = (entity: Entry) =>
-      andThen(ends.entryOf(entity.to), (entry) =>
+    if (this.#instead !== null) return yield* this.#instead.next(count);
+    if (this.#hasEnded) return null;
+    const [{ ends }, last, length] = [this.#asked, this.#last, Math.min(count, listLengthMax)];
+    const { visible, work } = ends.reader;
+    const values = last?.values?.map(String) ?? [];
+    const after = last && { value: values.length === 1 ? (values[0] ?? '') : values, id: last.to };
+    const result = yield* waitFor(visible.query({ ...this.#query, after, length }));
+    if (result.kind !== 'ids') return yield* (this.#instead = yield* this.#orElse(last)).next(count);
+    // An entity whose entry fails a condition is marked.
+    const entryAt = (id: EntityId) =>
+      andThen(ends.entryOf(id), (entry) =>
         entry !== undefined && isInTime(entry, this.#asked)
-          ? Object.assign(entry, { values: entity.values })
-          : Object.assign(entity, { isOut: true, time: sign * -Number.MAX_SAFE_INTEGER }),
+          ? entry
+          : { ...entryOf(positionAfter(0, id), { path: 0, pathCount: 0, distance: 0 }), isOut: true },
       );
-    const entries = (yield* waitFor(ends.reader.work.map(found, entryAt))).toSorted(
-      (left, right) => sign * order.compare(left, right),
-    );
-    this.#isPastValues = true;
-    return entries.filter((entry) => start === null || sign * order.compare(entry, start) > 0);
-  }
-
-  *#beginTied(example: Entry, count: number): Waiting<readonly Entry[] | null> {
-    const { ends, order, sign, since, until, walk } = this.#asked;
-    const start = this.#last !== null && order.compareValues(this.#last, example) === 0 ? this.#last : null;
-    this.#last = start ?? { ...positionAfter(sign * Number.MAX_SAFE_INTEGER), values: example.values };
-    this.#tied = inOrderOfTime(ends, { sign, start, since, until }, () => (walk.isCut = true));
-    return yield* this.#nextTied(this.#tied, count);
-  }
-
-  /** Entries with other values are marked, and get these values, so that a page can go on from them. */
-  *#nextTied(tied: Stream, count: number): Waiting<readonly Entry[]> {
-    const [{ ends, order }, last] = [this.#asked, this.#last];
-    const entries = yield* tied.next(count);
-    if (entries === null || last === null) {
-      [this.#tied, this.#isPastValues] = [null, true];
-      return [];
-    }
-    for (const entry of yield* waitFor(withValues(this.#asked, entries, ends.reader.visible))) {
-      entry.isOut ||= order.compareValues(entry, last) !== 0;
-      entry.values = last.values;
-    }
-    return entries;
+    const entries = yield* waitFor(work.map(idsIn(result), entryAt));
+    this.#hasEnded = entries.length === 0 || (entries.length < length && result.isPartial !== true);
+    this.#last = entries.at(-1) ?? last;
+    return yield* waitFor(withValues(this.#asked, entries, visible));
   }
 }

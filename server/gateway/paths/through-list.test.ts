@@ -134,14 +134,15 @@ test('the paths of an interface lead to a union, also after everything was renam
     { createClub: {} }, { createCar: { name: "car", owner: "#0" } }, { createBoat: { name: "boat", owner: "#0" } }] }) { ids } }`);
   const data = await gateway.data(`{ clubs { nodes { all { totalCount }
     ... on Owner { parts(orderBy: { distance: ASC }) { edges { pathCount node { __typename } } } } } } }`);
-  const edges = ['Boat', 'Car'].map((__typename) => ({ pathCount: 3, node: { __typename } }));
+  const edges = ['Car', 'Boat'].map((__typename) => ({ pathCount: 3, node: { __typename } }));
   expect(at(data, 'clubs', 'nodes')).toEqual([{ all: { totalCount: 2 }, parts: { edges } }]);
 });
 
 test('a property keeps its name in the order, and the field of the edge gets an underscore', async () => {
   graph = new PathGraph(pathSchema({ person: 'all: [Post!]! @through(paths: "posts")', post: 'time: Int @index' }));
   await graph.create('Person', ['ada']);
-  await graph.create('Post', ['old', 'new']);
+  // The property is missing in both, so it leaves them in the order of their ids.
+  await graph.create('Post', ['new', 'old']);
   await graph.link([
     ['ada', 'wrote', 'old', 1],
     ['ada', 'wrote', 'new', 2],

@@ -23,12 +23,15 @@ import { IndexedEntries } from './indexed-entries.ts';
 import { EntryOrder, withEdgeOrders } from './order.ts';
 import { PathReader } from './path-reader.ts';
 import { SeenConditions } from './seen-conditions.ts';
-import { allSorted, EntriesOfType, SortedEntries, type Asked } from './sorted-entries.ts';
+import { allNamed, allSorted, EntriesOfType, SortedEntries, type Asked } from './sorted-entries.ts';
 import { Walk } from './walk.ts';
 
 /** How many entries are checked against `except`, `where` and the conditions of last steps, for one page or count. */
 const checkedMax = 10_000;
-const countMax = 1_000;
+/** So many entries are counted at a time. */
+const countedAtOnce = 1_000;
+/** A count goes on only while the query has needed fewer look-ups. That leaves enough of its limit for the other fields. */
+const countLookupsMax = 25_000;
 
 export interface ThroughEdge extends Omit<Edge, 'type'>, Sorted<Position> {
   readonly path: string;
@@ -144,16 +147,23 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   readonly cursor = (edge: ThroughEdge): string => edge.cursor?.() ?? '';
 
-  readonly count = (): MaybePromise<number | null> =>
-    andThen(perform(this.#findFromStart(countMax + 1)), ({ asked, found, left }) =>
-      found.length > countMax || left < 0 ? this.#countOfLong(asked) : found.length,
-    );
+  readonly count = (): MaybePromise<number | null> => perform(this.#count());
+
+  *#count(): Waiting<number | null> {
+    for (let wanted = countedAtOnce + 1; ; wanted += countedAtOnce) {
+      const { asked, found, left } = yield* this.#findFromStart(wanted);
+      if (found.length < wanted && left >= 0) return found.length;
+      const { ends, walk } = asked;
+      // Beyond the bound of a repeated step, a count would tell of a part only.
+      if (walk.isCut && ends.lists.some(({ step }) => step.isRepeated)) return null;
+      const sum = wanted > countedAtOnce + 1 ? null : yield* waitFor(this.#sumOfCounts(asked));
+      if (sum !== null || left < 0 || ends.reader.unfiltered.lookups > countLookupsMax) return sum;
+    }
+  }
 
   /** Counts a list without reading it. An order can leave entries out, as a condition does. */
-  #countOfLong({ ends, order, since, until, walk, where }: Asked): MaybePromise<number | null> {
+  #sumOfCounts({ ends, order, since, until, where }: Asked): MaybePromise<number | null> {
     if (where.length > 0 || order.orders.length > 0 || since !== null || until !== null) return null;
-    // Beyond the bound of a repeated step, the counts would tell of a part only.
-    if (walk.isCut && ends.lists.some(({ step }) => step.isRepeated)) return null;
     return orElse(
       () => perform(ends.sumOfCounts()),
       (error) => {
@@ -203,9 +213,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const [walk, order, where, { since = null, until = null }] = [this.#walk, this.#order, this.#where, this.#args];
     const ends = yield* waitFor(walk.ends());
     const asked = { walk, ends, order, where, sign, since, until, isReadable: this.#seen?.isReadable ?? isTrue };
-    const indexed = yield* this.#fromIndexes(asked, start, 1);
-    const stream = this.#filtered(ends, indexed ?? (yield* this.#fromLists(asked, start)));
-    const isMerged = indexed === null && order.orders.length === 0;
+    const named = yield* allNamed(asked);
+    const direct = named ? new SortedEntries(asked, named, start) : yield* this.#fromIndexes(asked, start, 1);
+    const stream = this.#filtered(ends, direct ?? (yield* this.#fromLists(asked, start)));
+    const isMerged = direct === null && order.orders.length === 0;
     return yield* this.#findMore(wanted, { asked, stream, isMerged, found: [], last: null, left: checkedMax });
   }
 
