@@ -56,12 +56,18 @@ export class EntryOrder {
     this.isByEdge = this.#edgeFields.some((field) => field !== undefined);
   }
 
-  /** As in every list, entities with the same values are sorted by their ids, in the direction of the last order. */
+  /** Ties go in the direction of the last order: after a property by id, as in every list, and after a field of the edge by time. */
   compare(left: Compared, right: Compared): number {
+    const byTime = this.#repeats ? compareEntries : comparePositions;
     const last = this.orders.at(-1);
-    if (last === undefined) return this.#repeats ? compareEntries(left, right) : comparePositions(left, right);
-    const byEntity = this.#compareValues(left, right) || (last.isDescending ? -1 : 1) * (left.to - right.to);
-    return byEntity || (this.#repeats ? compareEntries(left, right) : 0);
+    if (last === undefined) return byTime(left, right);
+    const byValues = this.#compareValues(left, right);
+    if (byValues !== 0) return byValues;
+    const newestFirst =
+      this.#edgeFields.at(-1) === undefined
+        ? right.to - left.to || (this.#repeats ? byTime(left, right) : 0)
+        : byTime(left, right);
+    return last.isDescending ? newestFirst : -newestFirst;
   }
 
   #compareValues(left: Compared, right: Compared): number {

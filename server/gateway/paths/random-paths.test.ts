@@ -172,10 +172,10 @@ class Trial {
     return {
       text: texts.join(' '),
       isSorted: orders.length > 0,
+      last: orders.at(-1) ?? (['time', -1] as const),
       keeps: ({ node, time }: Arrival) => isMet(node) && time >= (since ?? 0) && time < (until ?? time + 1),
       compare: (left: Arrival, right: Arrival) =>
-        orders.reduce((order, [key, sign]) => order || sign * (valueOf(left, key) - valueOf(right, key)), 0) ||
-        (orders.at(-1)?.[1] ?? 0) * (this.graph.idOf(left.node) - this.graph.idOf(right.node)),
+        orders.reduce((order, [key, sign]) => order || sign * (valueOf(left, key) - valueOf(right, key)), 0),
     };
   }
 }
@@ -189,7 +189,13 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
   const field = trial.fields[name] ?? expect.fail();
   const owner = trial.one(people);
   graph.subject = [owner, trial.next([owner], 'followedby')[0], undefined][draw(3)];
-  const { text, isSorted, keeps, compare } = trial.question(field.item);
+  const {
+    text,
+    isSorted,
+    keeps,
+    compare,
+    last: [lastKey, lastSign],
+  } = trial.question(field.item);
   const first = trial.one([1, 2, 3, 7]);
   const isBackwards = draw(2) === 0;
   const paging = isBackwards ? `last: ${first} before: $after` : `first: ${first} after: $after`;
@@ -200,9 +206,11 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
     // Without repeats, a position is that of an end, whichever association leads there.
     const positionOf = (each: Arrival): Arrival => (field.repeats ? each : { ...each, from: '', type: '' });
     const byTime = (left: Arrival, right: Arrival): number =>
-      isSorted && !field.repeats ? 0 : reference.newestFirst(positionOf(left), positionOf(right));
+      reference.newestFirst(positionOf(left), positionOf(right));
+    const byId = (left: Arrival, right: Arrival): number =>
+      graph.idOf(right.node) - graph.idOf(left.node) || (field.repeats ? byTime(left, right) : 0);
     const inOrder = (left: Arrival, right: Arrival): number =>
-      (isBackwards ? -1 : 1) * (compare(left, right) || byTime(left, right));
+      (isBackwards ? -1 : 1) * (compare(left, right) || -lastSign * (lastKey === 'rank' ? byId : byTime)(left, right));
     const all = reference.list(field, owner, !isSorted).filter(keeps).sort(inOrder);
     const rest = all.filter((each) => last === undefined || inOrder(each, last) > 0);
     const edges = rest.slice(0, first).map(({ node, from, time, path, pathCount, distance }) => {
