@@ -98,10 +98,10 @@ test.for(caches)('a thread of 100,000 replies, with a $cache cache', { timeout }
   const thread = (list: string) => twoPages(graph, `post(id: "${root}")`, list);
   expect(await thread('thread(since: null)')).toEqual({ isCut: true, ranks: range(10).map((nth) => count - nth) });
   expect(await thread('thread(orderBy: { rank: ASC })')).toEqual({ isCut: true, ranks: range(10) });
-  // The replies of one batch have the same time, and are newest first.
+  // The replies of one batch have the same time.
   expect(await thread('thread(orderBy: { time: ASC })')).toEqual({
     isCut: true,
-    ranks: [0, ...range(9).map((nth) => 250 - nth)],
+    ranks: range(10),
   });
 });
 
