@@ -8,7 +8,8 @@ import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
+import { foundCountMax, searchedType } from '#server/graph/query/word-search.ts';
+import type { FindCountQuery, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
 import { countUnderRules } from './count-under-rules.ts';
 import { pageOfEdges } from './edge-pages.ts';
 import { groupsOfList } from './group-query.ts';
@@ -17,6 +18,7 @@ import { foundInLongTexts } from './long-text-query.ts';
 import { countOfMatches, firstMatches } from './matching.ts';
 import { attemptsAt, planOf, type Attempt } from './planner.ts';
 import { rankedPositions } from './rank-query.ts';
+import { countOfFound } from './word-count.ts';
 import { foundPositions } from './word-query.ts';
 
 export interface MemoryAnswer {
@@ -26,6 +28,8 @@ export interface MemoryAnswer {
   /** Of all plans that were tried. */
   readonly steps: number;
 }
+
+type SearchQuery = FindQuery | FindCountQuery | RankQuery;
 
 /** The steps of a condition for each entity. A whole text must be folded. */
 const weights = { comparison: 1 / 4, wholeText: 4 };
@@ -43,20 +47,12 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'count-of-type':
       return answerList(graph, asIndexedCount(query));
     case 'find':
+    case 'count-found':
     case 'rank':
       return answerSearch(graph, query);
     case 'search': {
       const { result, ...rest } = answerSearch(graph, asFind(query));
       return { ...rest, result: result && { kind: 'ids', ids: idsIn(result), isPartial: false } };
-    }
-    case 'count-found': {
-      const { result, ...rest } = answerSearch(graph, {
-        ...query,
-        kind: 'find',
-        after: null,
-        length: foundCountMax + 1,
-      });
-      return { ...rest, result: result && { kind: 'number', value: idsIn(result).length } };
     }
     case 'page':
       return answerPage(graph, query);
@@ -127,20 +123,26 @@ function answerPage(graph: IndexedGraph, query: PageQuery): MemoryAnswer {
   return { result: page && read.isAnswered ? { kind: 'page', ...page } : undefined, read, steps: read.steps };
 }
 
-function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): MemoryAnswer {
+function answerSearch(graph: IndexedGraph, query: SearchQuery): MemoryAnswer {
   const { type, where = [] } = query;
   const searched = searchedType(graph.declarations, type);
   const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
   if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
-  const hasLongTexts = searched.properties.some(isLongProperty);
   const read = new IndexRead(graph, weight, longStepsFactor);
-  const find = hasLongTexts ? foundInLongTexts : foundPositions;
-  const result: StoreResult =
-    query.kind === 'rank'
-      ? { kind: 'ranked', places: rankedPositions(read, query, searched) }
-      : { kind: 'found', places: find(read, query, searched), isPartial: false };
+  const result = resultOfSearch(read, query, searched);
   read.source = 'words';
   return { result: read.isAnswered ? result : undefined, read, steps: read.steps };
+}
+
+function resultOfSearch(read: IndexRead, query: SearchQuery, searched: SearchedType): StoreResult {
+  if (query.kind === 'rank') return { kind: 'ranked', places: rankedPositions(read, query, searched) };
+  const hasLongTexts = searched.properties.some(isLongProperty);
+  const find = hasLongTexts ? foundInLongTexts : foundPositions;
+  if (query.kind === 'find') return { kind: 'found', places: find(read, query, searched), isPartial: false };
+  if (!hasLongTexts) return { kind: 'number', value: countOfFound(read, query, searched) };
+  // An inverted index tells the positions without splitting a text.
+  const all = { ...query, kind: 'find', after: null, length: foundCountMax + 1 } as const;
+  return { kind: 'number', value: find(read, all, searched).length };
 }
 
 /** The steps that checking one entity takes. Null: the query names what the schema does not declare, as a former rule may. */

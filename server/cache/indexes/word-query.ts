@@ -142,7 +142,13 @@ function sourcesOf(
   ];
 }
 
-function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
+/** Splits the texts of an entity. */
+export function wordsOf(
+  read: IndexRead,
+  { hasParts }: Pick<FindQuery, 'hasParts'>,
+  searched: SearchedType,
+  id: EntityId,
+) {
   const entity = read.entity(id);
   const texts = entity?.type === searched.type ? searchedTexts(searched, entity) : [];
   read.charge(stepsForTexts(texts));

@@ -46,6 +46,11 @@ export class WordRows {
     this.#index = index;
   }
 
+  /** The number of all rows. Use it only to choose a plan. */
+  get size(): number {
+    return this.#index.size;
+  }
+
   /** The result is not recorded as a dependency, so use it only to choose a plan. */
   estimate(range: Range): number {
     return this.#index.count(range, () => undefined);
@@ -61,9 +66,23 @@ export class WordRows {
     return this.#index.within(range, this.#read.note, { step, keeps });
   }
 
+  /** Yields each entity with a row in the ranges once. Only the rows up to the last one taken are read. */
+  *idsWithin(ranges: readonly Range[]): Generator<EntityId> {
+    const seen = new Set<EntityId>();
+    for (const range of ranges)
+      for (const row of this.within(range, 1, (id) => !seen.has(id))) {
+        seen.add(idOf(row));
+        yield idOf(row);
+      }
+  }
+
   /** Visits the entities that have a word with this beginning, some of them several times. */
   visitIds(beginning: string, visit: (id: EntityId) => void): void {
-    const range = rangeOfBeginning(beginning);
+    this.visitRange(rangeOfBeginning(beginning), visit);
+  }
+
+  /** Visits the entity of each row. */
+  visitRange(range: Range, visit: (id: EntityId) => void): void {
     if (!this.#read.charge(this.estimate(range) / rowsPerStep)) return;
     // To pass over a row is several times faster than to yield it.
     const keeps = (id: number): boolean => (visit(idOf({ id })), false);
