@@ -1,5 +1,6 @@
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
+import { typesIn } from '#server/graph/declarations.ts';
 import { idsPerEntryMax } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
@@ -40,6 +41,8 @@ export class Coverage {
   #firstId = Infinity;
   /** It holds for unique keys. */
   #hasKeys = false;
+  /** All entities of these types have been loaded, also those before `#firstId`. `#wholeTypes` knows whether they have stayed. */
+  readonly #loadedTypes = new Set<EntityType>();
   #since = 0 as LogIndex;
   /** Null while everything fits. */
   #uncached: KeyFilter | null = null;
@@ -107,6 +110,11 @@ export class Coverage {
     if (this.isTracking) this.#firstId = Math.min(this.#firstId, id);
   }
 
+  /** Call it when that holds for all entities of the type. It says nothing of their lists and keys. */
+  coverType(type: EntityType): void {
+    if (this.isTracking) this.#loadedTypes.add(type);
+  }
+
   /** The graph does not fit. From now on, lists are loaded only when they are read. */
   setPartial(): void {
     if (!this.isTracking) return;
@@ -118,6 +126,7 @@ export class Coverage {
     this.#firstId = Infinity;
     this.#hasKeys = false;
     this.#uncached = null;
+    this.#loadedTypes.clear();
     this.#wholeTypes.clear();
     this.#notPreloaded.clear();
     this.#notPreloadedIds.clear();
@@ -185,7 +194,8 @@ export class Coverage {
 
   /** Whether all entities of the type have a record. Their lists may have none. */
   coversType(type: string): boolean {
-    return this.#firstId === 0 && isPreloaded(type) && this.#wholeTypes.has(type);
+    const isLoaded = this.#firstId === 0 || typesIn(type).every((each) => this.#loadedTypes.has(each));
+    return isLoaded && isPreloaded(type) && this.#wholeTypes.has(type);
   }
 
   coversCount(from: EntityId, type: AssociationType): boolean {

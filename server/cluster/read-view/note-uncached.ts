@@ -3,8 +3,9 @@
  * that a page asks for are empty, so this saves most misses.
  */
 import type { GraphCache } from '#server/cache/graph-cache.ts';
-import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
+import { behind } from './fills.ts';
 
 /** A cursor over a table, which begins with the newest entities. */
 export interface Pages {
@@ -15,7 +16,13 @@ export interface Pages {
 }
 
 /** It is called again with the same page, or a newer one, if it fails. */
-export type TakePage = (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void;
+export type TakePage<Row = TableRow> = (
+  rows: readonly Row[],
+  asOfIndex: LogIndex,
+  deadline: number,
+) => Promise<void> | void;
+
+export type EntityRow = Pick<TableRow, 'id' | 'type'>;
 
 /** The greatest ids of which entities and lists may not have been loaded. */
 export interface Unread {
@@ -28,8 +35,10 @@ export interface Unread {
 interface NoteOptions {
   readonly cache: GraphCache;
   readonly pages: (table: PagedTable, take: TakePage, after?: TableRow | null) => Pages;
+  readonly types: readonly EntityType[];
+  readonly pagesOfType: (type: EntityType, take: TakePage<EntityRow>) => Pages;
   /** Loads those of the entities that are not cached. */
-  readonly loadEntities: (rows: readonly TableRow[], deadline: number) => Promise<void>;
+  readonly loadEntities: (rows: readonly EntityRow[], deadline: number) => Promise<void>;
 }
 
 /** Goes on from the newest entities to the oldest, until the filter of the cache is full. Absent values of older ones stay misses. */
@@ -54,10 +63,20 @@ export async function noteUncached(unread: Unread, options: NoteOptions): Promis
   );
   while (!keys.isDone && coverage.takesUncached) await keys.next();
   if (keys.isDone) coverage.coverAll();
+  for (const type of options.types) await loadIfSmall(options, type);
+}
+
+/** The filter may be full before it reaches the oldest ids, where a small type such as people often is. So that is read by its own pages. */
+async function loadIfSmall(options: NoteOptions, type: EntityType): Promise<void> {
+  const { coverage } = options.cache;
+  if (!isPreloaded(type) || coverage.coversType(type)) return;
+  const entities = options.pagesOfType(type, (rows, _, deadline) => takeEntities(options, rows, deadline));
+  while (!entities.isDone && coverage.keepsType(type)) await entities.next();
+  if (entities.isDone) coverage.coverType(type);
 }
 
 /** The entities of a type are loaded for as long as the cache keeps that type whole. */
-async function takeEntities({ cache, loadEntities }: NoteOptions, rows: readonly TableRow[], deadline: number) {
+async function takeEntities({ cache, loadEntities }: NoteOptions, rows: readonly EntityRow[], deadline: number) {
   const { coverage } = cache;
   await loadEntities(
     rows.filter(({ type }) => !isPreloaded(type) || coverage.keepsType(type)),
@@ -68,6 +87,8 @@ async function takeEntities({ cache, loadEntities }: NoteOptions, rows: readonly
     // An entity that was deleted since its page was read leaves its type whole.
     if (!coverage.keepsType(type) || !cache.holds({ kind: 'entity', id }))
       coverage.noteUncached({ kind: 'entity', id }, type);
+    // A reader has cached it as deleted by an entry after P. Until P is there, the type would lack it.
+    else if (cache.entity(id) === undefined) throw behind();
   }
 }
 

@@ -160,6 +160,14 @@ class Bench {
     return id;
   }
 
+  /** Deletes a person. */
+  remove(id: EntityId): void {
+    this.write([
+      { kind: 'key-removed', type: 'User', key: `${id}` },
+      { kind: 'entity-removed', id, type: 'User' },
+    ]);
+  }
+
   /** Adds the edges that are missing, and removes those that exist. */
   toggle(from: EntityId, ends: readonly number[]): void {
     const version = (this.#index + 1) as LogIndex;
@@ -345,10 +353,7 @@ test('what is deleted makes space, and a cache stops being whole only when the g
     const id = bench.create();
     bench.toggle(id, [1, 2]);
     bench.toggle(id, [1, 2]);
-    bench.write([
-      { kind: 'key-removed', type: 'User', key: `${id}` },
-      { kind: 'entity-removed', id, type: 'User' },
-    ]);
+    bench.remove(id);
   }
   cache.assertInvariants();
   expect([cache.coverage.isWhole, cache.stats().entries]).toEqual([true, 0]);
@@ -466,6 +471,77 @@ test('of a graph that is far larger than the cache, absent values are known for 
   expect(people.slice(0, 1_000).filter(isKnown)).toEqual([]);
   expect(cache.coverage.coversType('User')).toBe(false);
   expect(bench.misses(cache).length).toBeGreaterThan(5_000);
+});
+
+/** The oldest entities are `count` people. The filter of a cache of 20,000 bytes is full long before it reaches them. */
+function withOldPeople(count: number) {
+  const bench = new Bench();
+  const people = range(count).map(() => bench.create());
+  for (const _ of range(1_500)) bench.create('Status');
+  return { bench, people };
+}
+
+/** Whether the cache takes people to be whole. If so, it must have exactly those that exist. */
+function hasAllPeople({ graph }: Bench, cache: GraphCache): boolean {
+  if (!cache.coverage.coversType('User')) return false;
+  const ids = [...cache.idsOfType('User')].filter((id) => id !== null);
+  const people = [...graph.entities.values()].filter((entity) => entity.type === 'User');
+  expect(new Set(ids.map((id) => cache.entity(id)))).toEqual(new Set(people));
+  return true;
+}
+
+test.each([
+  ['alone', null],
+  ['beside a node that holds the graph', (peer: Peer) => peer],
+  [
+    'beside a node with another format',
+    (peer: Peer): Peer =>
+      (request) =>
+        peer({ ...request, format: 0 }),
+  ],
+])('a small type that changes is whole although the filter does not reach it, %s', async (_, changed) => {
+  const { bench, people } = withOldPeople(20);
+  if (changed !== null) bench.peers.set('n2', changed(await bench.startPeer(4_000_000)));
+  let tick = 0;
+  bench.meanwhile = () => {
+    // Some are deleted while their page is under way, and others while their values are.
+    const [id] = people.splice((++tick * 7) % people.length, 1, bench.create());
+    if (id !== undefined) bench.remove(id);
+  };
+  const oldest = people.splice(0, 10);
+  const cache = await bench.start(20_000);
+  expect(oldest.filter((id) => cache.coverage.coversCount(id, type))).toEqual([]);
+  expect(hasAllPeople(bench, cache)).toBe(true);
+  expect(['Status', 'Status|User', 'Photo|User'].map((each) => cache.coverage.coversType(each))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+  bench.misses(cache);
+  cache.clear(cache.appliedIndex);
+  expect(cache.coverage.coversType('User')).toBe(false);
+});
+
+test('an old type is whole although its entities are deleted while they are loaded', async () => {
+  const { bench, people } = withOldPeople(20);
+  const deleted: EntityId[] = [];
+  bench.meanwhile = () => {
+    const last = bench.loaded.at(-1);
+    if (last?.kind !== 'entity' || !people.includes(last.id) || deleted.includes(last.id)) return;
+    deleted.push(last.id);
+    bench.remove(last.id);
+  };
+  expect(hasAllPeople(bench, await bench.start(20_000))).toBe(true);
+  expect(deleted.length).toBeGreaterThan(2);
+});
+
+test('an old type is not whole if it is too large, or once it has grown too much', async () => {
+  const large = withOldPeople(200).bench;
+  expect(hasAllPeople(large, await large.start(20_000))).toBe(false);
+  const { bench } = withOldPeople(20);
+  const cache = await bench.start(20_000);
+  const states = range(300).map(() => (bench.create(), hasAllPeople(bench, cache)));
+  expect([states[0], states.at(-1)]).toEqual([true, false]);
 });
 
 test('a long list that loses the record of an edge no longer tells which edges are absent', async () => {

@@ -16,8 +16,9 @@ import { nextTick } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
-import { noteUncached, type Pages, type TakePage, type Unread } from './note-uncached.ts';
+import { noteUncached, type EntityRow, type Pages, type TakePage, type Unread } from './note-uncached.ts';
 import { preloadTypes } from './preload-types.ts';
+import type { EntitiesQuery } from './result-roll.ts';
 import { TransferReceiver, type ReceiverOptions } from './transfers.ts';
 
 export interface PreloaderOptions
@@ -203,6 +204,8 @@ export class Preloader {
     return noteUncached(unread, {
       cache: this.#options.cache,
       pages: (table, take, after) => this.#pages(table, take, after),
+      types: [...this.#options.declarations.entities.keys()],
+      pagesOfType: (type, take) => this.#pagesOfType(type, take),
       loadEntities: (rows, deadline) => this.#loadEntities(rows, deadline),
     });
   }
@@ -214,15 +217,7 @@ export class Preloader {
       declarations,
       roundLength: this.#length,
       newestIds: (type, before, length) =>
-        this.#step(async (deadline) => {
-          const { result } = await this.#query(
-            { kind: 'entities-of-type', type, before, length },
-            this.#since,
-            deadline,
-          );
-          assert(result?.kind === 'ids', 'a page of a type has ids');
-          return result.ids;
-        }),
+        this.#step(async (deadline) => (await this.#idsOfType({ type, before, length }, deadline)).ids),
       load: (keys) => this.#step((deadline) => this.#load(keys, deadline)),
     });
   }
@@ -248,6 +243,22 @@ export class Preloader {
     }, first);
   }
 
+  #pagesOfType(type: EntityType, take: TakePage<EntityRow>): Pages {
+    return this.#cursor<EntityRow>(async (after, deadline) => {
+      const page = { type, before: after?.id ?? null, length: this.#length };
+      const { asOfIndex, ids } = await this.#idsOfType(page, deadline);
+      const rows = ids.map((id) => ({ id, type }));
+      await take(rows, asOfIndex, deadline);
+      return { last: rows.at(-1), isDone: rows.length < this.#length };
+    });
+  }
+
+  async #idsOfType(page: Omit<EntitiesQuery, 'kind'>, deadline: number) {
+    const { asOfIndex, result } = await this.#query({ kind: 'entities-of-type', ...page }, this.#since, deadline);
+    assert(result?.kind === 'ids', 'a page of a type has ids');
+    return { asOfIndex, ids: result.ids };
+  }
+
   #cursor<Position extends Pick<TableRow, 'id'>>(
     loadPage: (after: Position | null, deadline: number) => Promise<LoadedPage<Position>>,
     first: Position | null = null,
@@ -266,7 +277,7 @@ export class Preloader {
     return pages;
   }
 
-  #loadEntities(rows: readonly TableRow[], deadline: number): Promise<void> {
+  #loadEntities(rows: readonly EntityRow[], deadline: number): Promise<void> {
     const { cache } = this.#options;
     const keys: CacheKey[] = [];
     for (const { id, type } of rows)
