@@ -47,8 +47,8 @@ export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonl
 const shortList = bound(16, { small: 1 });
 /** The most rows in one step of a reverse lookup. */
 const reverseRowsMax = bound(10_000, { small: 4 });
-/** The most ids of one condition that are passed as parameters. */
-const idParametersMax = bound(100, { small: 2 });
+/** The most ids of one condition that are passed as parameters. Ids that replace a repeated step then take no more of them than its eight repetitions. */
+const idParametersMax = bound(24, { small: 2 });
 
 /** The row of an entity on which criteria are checked. */
 export interface EntityRow {
