@@ -9,8 +9,9 @@ import type { Situation } from '#server/graph/rules/clause-conditions.ts';
 import { onWholeGraph } from '#server/graph/rules/exclusions.ts';
 import { holdsUnread, type Place } from '#server/graph/rules/restricted-list.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, perform, type MaybePromise } from '../context/maybe-promise.ts';
 import { ScannedReader } from './scanned-reader.ts';
+import { ClientReach } from './client-reach.ts';
 import { ClientSets, inverseOfOneType, type ClientSetsOptions } from './client-sets.ts';
 
 /** The most associations by which a denial is decided from the end of the client. */
@@ -28,6 +29,7 @@ export class ClientRules {
   readonly #compiled = new Map<Rule, MaybePromise<CompiledRule>>();
   readonly #ends = new Map<AssociationType, readonly EntityId[] | null>();
   #sets: ClientSets | undefined;
+  #reach: ClientReach | undefined;
   #excluded: Map<CompiledRule, ReadonlySet<EntityId>> | undefined;
   readonly #leading: LeadingToClient = (type) => this.#ends.get(type) ?? null;
 
@@ -81,6 +83,11 @@ export class ClientRules {
   /** The conditions of the shortened rule. They have no parameters. */
   conditionsOf(rule: Rule): MaybePromise<Conditions> {
     return andThen(this.compiled(rule), ({ where }) => boundConditions(where, this.#parameters));
+  }
+
+  /** See `ClientReach.resolved`. */
+  resolved(where: Conditions): MaybePromise<Conditions> {
+    return perform((this.#reach ??= new ClientReach(this.#options, this.#scanned)).resolved(where));
   }
 
   #onWholeGraph(rule: Rule): Rule {

@@ -82,6 +82,12 @@ export class ReadAuthorizer {
     });
   }
 
+  /** The conditions of a query, with the ids that the client reaches in place of the repeated steps of rules. */
+  resolved(where: Conditions): MaybePromise<Conditions> {
+    if (this.#options.declarations.rules?.repeated === undefined) return where;
+    return andThen(this.#rules(), (rules) => rules.resolved(where));
+  }
+
   /** What the rules mean for this client. */
   conditions(): MaybePromise<RuleConditions> {
     return andThen(this.#rules(), ({ conditions }) => conditions);

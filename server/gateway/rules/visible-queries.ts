@@ -13,7 +13,7 @@ import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { isNever, namedIds, never, not, withoutIds } from '#server/graph/rules/logic.ts';
 import type { Restriction } from '#server/graph/rules/restricted-list.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import { allOf, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { narrowedInList } from './narrowed-list.ts';
 import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
@@ -135,8 +135,9 @@ export class VisibleQueries {
 
   /** `hidesOthers`: see `Restriction`. */
   *#ask(query: QueryWithConditions, stated: Conditions, rules: Conditions, hidesOthers = true): Waiting<StoreResult> {
-    const narrowed = allOf([this.#narrowed(query, stated), this.#narrowed(query, rules)]);
-    const [ofClient = never, ofRules = never] = yield* waitFor(narrowed);
+    const simplified = (all: Conditions) =>
+      andThen(this.#narrowed(query, all), (left) => this.#authorizer.resolved(left));
+    const [ofClient = never, ofRules = never] = yield* waitFor(allOf([simplified(stated), simplified(rules)]));
     const where = [...ofClient, ...ofRules];
     if (isNever(where)) return nothingFor(query);
     if ('text' in query)

@@ -171,8 +171,8 @@ function allIds(parts: readonly (readonly EntityId[] | null)[]): readonly Entity
   return parts.every((ids) => ids !== null) ? parts.flat() : null;
 }
 
-/** A list that is searched counts as ten entries. */
-function lookupsFor(where: Conditions): number {
+/** About how many look-ups it takes to decide the conditions for one entity. A list that is searched counts as ten entries. */
+export function lookupsFor(where: Conditions): number {
   return leafConditions(where).reduce((sum, condition) => {
     if (condition.kind !== 'associated') return sum + (condition.kind === 'ids' ? 0 : 1);
     return sum + 1 + (condition.newest === 1 || condition.combination ? 1 : 10) * lookupsFor(condition.where);

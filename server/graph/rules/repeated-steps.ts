@@ -3,9 +3,9 @@
  * parent has, or …". Each repetition stands inside the one before, so the conditions grow linearly.
  */
 import type { AssociationDeclaration } from '../declarations.ts';
-import type { Conditions } from '../query/indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions } from '../query/indexed-query.ts';
 import { associated, ruleStepsMax } from '../query/where.ts';
-import { anyOf, stepsIn } from './logic.ts';
+import { anyOf, leafConditions, stepsIn } from './logic.ts';
 
 /** How often a rule follows a repeated step. `server/graph/evaluation/chains.ts` refuses longer chains. */
 export const repetitionsMax = 8;
@@ -30,6 +30,12 @@ export function repeatedStep({ association, where }: RepeatedStep, atEnd: Condit
     return [repetition === 1 ? step : { ...step, repetition }];
   };
   return from(1);
+}
+
+/** Whether the condition is a repeated step as a whole. The later repetitions stand within it. */
+export function beginsRepetition(condition: Condition): condition is AssociatedCondition {
+  const isSecond = (each: Condition): boolean => each.kind === 'associated' && each.repetition === 2;
+  return condition.kind === 'associated' && leafConditions(condition.where).some(isSecond);
 }
 
 /** Why a path in the conditions is too long, as a part of an error message. Null: none is. */
