@@ -2,7 +2,7 @@ import { type ReactNode, type SyntheticEvent } from 'react';
 import { GraphError } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { Problem } from '../parts/states.tsx';
-import { tabStorage } from '../parts/stored.ts';
+import { store, stored, tabStorage } from '../parts/stored.ts';
 import { showToast } from '../parts/toasts.ts';
 import { problemOf, useAction } from '../parts/use-action.ts';
 import { personPrompt } from '../social/actions/acting-person.ts';
@@ -81,14 +81,16 @@ export function done(text: string): void {
 
 const DONE_KEY = 'instaface.done';
 
-/** Confirms an action after which the page is loaded again. The next page shows the toast, once it has loaded this file. */
-export function confirmAfterLoad(text: string): void {
-  tabStorage.setItem(DONE_KEY, text);
+/** Confirms an action after which the page is loaded again. The next page shows the toast, or `whileSignedIn` if the session has not ended. */
+export function confirmAfterLoad(text: string, whileSignedIn?: string): void {
+  store(tabStorage, DONE_KEY, { text, whileSignedIn });
 }
 
-const doneBefore = tabStorage.getItem(DONE_KEY);
+const before = (stored(tabStorage, DONE_KEY) ?? {}) as { readonly text?: string; readonly whileSignedIn?: string };
 tabStorage.removeItem(DONE_KEY);
-if (doneBefore !== null) showToast({ text: doneBefore, tone: 'ok', note: '', retry: null });
+if (before.whileSignedIn && graph.session)
+  showToast({ text: before.whileSignedIn, tone: 'bad', note: '', retry: null });
+else if (before.text) showToast({ text: before.text, tone: 'ok', note: '', retry: null });
 
 const DELETE = `mutation ($password: String, $passkey: JSON, $attempt: String, $answer: String, $along: [String!]) {
   deleteAccount(password: $password, passkey: $passkey, attempt: $attempt, answer: $answer, along: $along) }`;

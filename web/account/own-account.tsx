@@ -56,11 +56,15 @@ export function OwnAccount(): ReactNode {
 }
 
 async function signOutEverywhere(): Promise<void> {
-  // Leaving the page would drop it while it waits for a node.
-  const ask = (event: Event): void => event.preventDefault();
-  addEventListener('beforeunload', ask);
-  await graph.mutate('mutation { signOutEverywhere }').finally(() => removeEventListener('beforeunload', ask));
-  confirmAfterLoad('You are signed out everywhere.');
+  // Another tab may notice the end of the session first, and load this page again. Or the reader leaves while it waits for a node.
+  confirmAfterLoad(
+    'You are signed out everywhere.',
+    'You left before the cluster had signed you out everywhere. Try again.',
+  );
+  await graph.mutate('mutation { signOutEverywhere }').catch((error: unknown) => {
+    confirmAfterLoad('');
+    throw error;
+  });
   void graph.signOut();
 }
 
