@@ -153,8 +153,12 @@ function useAddress(): NonNullable<GraphiQLProps['onTabChange']> {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => {
       const tab = tabs[activeTabIndex];
-      if (tab === undefined || location.pathname !== `${pagePath}/playground`) return;
-      void urlOfOperation(tab).then((search) => navigate({ search, replace: true, resetScroll: false }));
+      if (tab === undefined) return;
+      // The reader may leave while the URL is compressed.
+      const isHere = (): boolean => location.pathname === `${pagePath}/playground`;
+      void urlOfOperation(tab).then((search) =>
+        isHere() ? navigate({ search, replace: true, resetScroll: false }) : undefined,
+      );
     }, settledAfterMs);
   };
 }
