@@ -4,7 +4,7 @@ import * as is from '#consensus/collections/checks.ts';
 import { filterableIn } from '#server/declarations/filterable.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { declaredAssociation, idOfType } from '#server/gateway/resolvers/arguments.ts';
-import { hasShortenedBound } from '#server/gateway/resolvers/filterable.ts';
+import { hasShortenedBound } from '#server/gateway/lists/filterable.ts';
 import { isIntact } from '#server/gateway/rules/schema-history.ts';
 import { isComputed } from '#server/graph/computed/progress.ts';
 import type { Computation } from '#server/graph/declarations.ts';

@@ -5,7 +5,7 @@ import { seededRandom } from '#consensus/core/testing/network.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { PinnedValues } from '#server/cluster/read-view/pinned-values.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
-import { readPage } from '#server/gateway/resolvers/pages.ts';
+import { readPage } from '#server/gateway/lists/pages.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';

@@ -201,7 +201,7 @@ export const gatewayLayers: readonly (readonly string[])[] = [
   ['rules/'],
   ['operation/'],
   // A path is a field, and its steps are filtered and paged as fields are.
-  ['resolvers/', 'paths/', 'gateway-module.ts'],
+  ['resolvers/', 'lists/', 'paths/', 'gateway-module.ts'],
   ['gateway-options.ts', 'open-modules.ts'],
   ['documents/'],
   ['execution/'],

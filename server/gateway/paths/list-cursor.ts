@@ -5,7 +5,7 @@ import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { growth, prefixLengthMax } from '../context/edges-after.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { readPage, readPageBackwards, type Page } from '../resolvers/pages.ts';
+import { readPage, readPageBackwards, type Page } from '../lists/pages.ts';
 import { newEntry, type Entry, type Range } from './entries.ts';
 import type { PathReader } from './path-reader.ts';
 import { waysOfList, type Lists } from './reached.ts';

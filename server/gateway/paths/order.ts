@@ -18,7 +18,7 @@ import { indexedValue } from '#server/graph/query/scan.ts';
 import type { Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders } from '#server/graph/through-fields.ts';
 import { StepMeter } from '../context/long-work.ts';
-import { ofAnotherOrder } from '../resolvers/filtered-list.ts';
+import { ofAnotherOrder } from '../lists/filtered-list.ts';
 import { compareEntries, positionAfter, type Entry, type Position, type Sorted, type Ways } from './entries.ts';
 
 /** They are sorted by like properties, under names that no property can have. */

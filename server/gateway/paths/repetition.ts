@@ -6,7 +6,7 @@ import { listLengthMax } from '#server/graph/limits.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
 import { quickItems } from '../context/long-work.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import { readPageBackwards } from '../resolvers/pages.ts';
+import { readPageBackwards } from '../lists/pages.ts';
 import type { Position } from './entries.ts';
 import { headLength, type PathReader } from './path-reader.ts';
 import { valueAt, type Reached } from './reached.ts';

@@ -10,7 +10,7 @@ import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import type { ThroughStep } from '#server/graph/through-fields.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { checkIsMe, conditionsForReader } from '../resolvers/caller-in-where.ts';
+import { checkIsMe, conditionsForReader } from '../lists/caller-in-where.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { ScannedReader } from '../rules/scanned-reader.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';

@@ -9,7 +9,7 @@ import { anyOf } from '#server/graph/rules/logic.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import { quickItems } from '../context/long-work.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import { conditionsForReader } from '../resolvers/caller-in-where.ts';
+import { conditionsForReader } from '../lists/caller-in-where.ts';
 import type { GraphReader } from '../context/reader.ts';
 import type { Ends } from './ends.ts';
 import {

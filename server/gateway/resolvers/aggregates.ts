@@ -9,10 +9,10 @@ import { directions, type SortDirection } from '#server/graph/query/directions.t
 import { absentValue, endIn, numberOf } from '#server/graph/query/property-indexes.ts';
 import type { OrderBy } from '#server/graph/query/where.ts';
 import { andThen } from '../context/maybe-promise.ts';
-import { Aggregation, type GroupSummary, type Summary } from './aggregation.ts';
+import { Aggregation, type GroupSummary, type Summary } from '../lists/aggregation.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
-import { listFieldOf } from './list-field.ts';
-import { planList, type ListArguments } from './list-plan.ts';
+import { listFieldOf } from '../lists/list-field.ts';
+import { planList, type ListArguments } from '../lists/list-plan.ts';
 import { withTraits, type FieldResolvers, type Resolver, type ResolverMap } from './resolver.ts';
 
 const groupingMax = 2;

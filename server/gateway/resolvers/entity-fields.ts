@@ -25,9 +25,9 @@ import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
-import { twoWayConnection } from './connections.ts';
-import { associationList } from './filtered-list.ts';
-import type { ListArguments } from './list-plan.ts';
+import { twoWayConnection } from '../lists/connections.ts';
+import { associationList } from '../lists/filtered-list.ts';
+import type { ListArguments } from '../lists/list-plan.ts';
 import { aggregateAlongPaths } from './path-aggregate.ts';
 import { withTraits, type FieldResolvers, type Resolver } from './resolver.ts';
 

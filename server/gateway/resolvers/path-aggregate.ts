@@ -18,8 +18,8 @@ import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import { isIntact } from '../rules/schema-history.ts';
-import { Aggregation } from './aggregation.ts';
-import { planList, type ListArguments } from './list-plan.ts';
+import { Aggregation } from '../lists/aggregation.ts';
+import { planList, type ListArguments } from '../lists/list-plan.ts';
 import { withTraits, type FieldInfo, type Resolver } from './resolver.ts';
 
 /** The most entities that one walk may find. */

@@ -13,8 +13,8 @@ import { typeNamed } from '#server/graph/schema-names.ts';
 import type { PropertyOwner } from '#server/graph/stored-schema.ts';
 import { allOf } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { entitiesOf } from './connections.ts';
-import { readPage } from './pages.ts';
+import { entitiesOf } from '../lists/connections.ts';
+import { readPage } from '../lists/pages.ts';
 import { checkPageLength, refuseOtherSchemas } from './purge.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
 

@@ -8,7 +8,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { associationName, isOwnAssociationName, typeNamed } from '#server/graph/schema-names.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { allOfType, entitiesOf } from './connections.ts';
+import { allOfType, entitiesOf } from '../lists/connections.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
 
 /** The next operations. Null: nothing is left. */

@@ -20,8 +20,8 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import { allOfType, readableOfEdge, twoWayConnection, type Connection, type Edge } from './connections.ts';
-import { associationList } from './filtered-list.ts';
+import { allOfType, readableOfEdge, twoWayConnection, type Connection, type Edge } from '../lists/connections.ts';
+import { associationList } from '../lists/filtered-list.ts';
 import { mutationOutcome } from './mutations.ts';
 import { withTraits, type FieldResolvers, type ResolverMap } from './resolver.ts';
 

@@ -23,7 +23,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { shownProperties, toStoredNames } from '#server/graph/schema-names.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import { searchQuery } from './search.ts';
+import { searchQuery } from '../lists/search.ts';
 import { matchingMutation } from './matching.ts';
 import { batchMutation } from './batch-mutation.ts';
 import { graphMutation, payloadEntity } from './graph-mutation.ts';
@@ -32,8 +32,8 @@ import type { InputIds, TypedInput, TypedOperations } from './input-operations.t
 import { lookUp, waysText } from './look-up.ts';
 import { withTraits, type FieldResolvers, type Resolver, type ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';
-import { listOfType } from './filtered-list.ts';
-import type { ListArguments } from './list-plan.ts';
+import { listOfType } from '../lists/filtered-list.ts';
+import type { ListArguments } from '../lists/list-plan.ts';
 
 export function typedResolvers(known: KnownDefinitions): ResolverMap {
   const merged = new Map<string, FieldResolvers>();

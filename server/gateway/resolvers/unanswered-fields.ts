@@ -7,7 +7,7 @@ import {
 } from 'graphql';
 import { accessOf, directiveOf } from '#server/declarations/type-nodes.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { connectionResolvers } from './connections.ts';
+import { connectionResolvers } from '../lists/connections.ts';
 import { canBeLive, isAsync } from './function-calls.ts';
 import { computedTypeIn } from './function-results.ts';
 import type { FieldResolvers, ResolverMap } from './resolver.ts';

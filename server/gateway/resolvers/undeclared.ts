@@ -14,7 +14,7 @@ import { entityTypeName, withoutHidden } from '#server/graph/schema-names.ts';
 import { andThen } from '../context/maybe-promise.ts';
 import { idOfType } from './arguments.ts';
 import { idAtEnd } from './changes.ts';
-import { allOfType, associationConnection, readableOfEdge } from './connections.ts';
+import { allOfType, associationConnection, readableOfEdge } from '../lists/connections.ts';
 import { readTexts } from './entity-fields.ts';
 import type { ResolverMap } from './resolver.ts';
 import { storedValueResolvers } from './stored-values.ts';

@@ -11,7 +11,7 @@ import { spellingsOf } from '#server/graph/key-text.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
-import { readPage } from '#server/gateway/resolvers/pages.ts';
+import { readPage } from '#server/gateway/lists/pages.ts';
 
 export interface PeopleOptions {
   readonly subject: SubjectProperty;

@@ -2,7 +2,7 @@
 import type { AssociationLine, EntityLine } from '#schema/graph-lines.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
-import { readableOfEdge } from '#server/gateway/resolvers/connections.ts';
+import { readableOfEdge } from '#server/gateway/lists/connections.ts';
 import { readTexts } from '#server/gateway/resolvers/entity-fields.ts';
 import type { Association, Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';

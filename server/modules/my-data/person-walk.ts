@@ -2,7 +2,7 @@
 import { LRUCache } from 'lru-cache';
 import { allOf } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
-import { readPage, type Page } from '#server/gateway/resolvers/pages.ts';
+import { readPage, type Page } from '#server/gateway/lists/pages.ts';
 import {
   associationsFrom,
   constrains,

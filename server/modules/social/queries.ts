@@ -11,9 +11,9 @@ import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promis
 import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
 import { followEntities } from '#server/gateway/resolvers/changes.ts';
-import { isPartial, entitiesOf } from '#server/gateway/resolvers/connections.ts';
+import { isPartial, entitiesOf } from '#server/gateway/lists/connections.ts';
 import type { ResolverMap, FieldInfo } from '#server/gateway/resolvers/resolver.ts';
-import { findNear } from '#server/gateway/resolvers/search.ts';
+import { findNear } from '#server/gateway/lists/search.ts';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 

@@ -6,9 +6,9 @@ import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { ThroughList, type ThroughEdge } from '#server/gateway/paths/through-list.ts';
 import { idOfType } from '#server/gateway/resolvers/arguments.ts';
-import { twoWayConnection } from '#server/gateway/resolvers/connections.ts';
-import { associationList } from '#server/gateway/resolvers/filtered-list.ts';
-import type { ListArguments } from '#server/gateway/resolvers/list-plan.ts';
+import { twoWayConnection } from '#server/gateway/lists/connections.ts';
+import { associationList } from '#server/gateway/lists/filtered-list.ts';
+import type { ListArguments } from '#server/gateway/lists/list-plan.ts';
 import { withTraits, type ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 
 const friends = associationList('friend');

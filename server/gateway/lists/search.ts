@@ -15,7 +15,7 @@ import {
 } from '#server/graph/query/word-search.ts';
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { declaredEntity, pageLength } from './arguments.ts';
+import { declaredEntity, pageLength } from '../resolvers/arguments.ts';
 import { checkIsMe, conditionsForReader } from './caller-in-where.ts';
 import { filterableOf, statedConditions } from './filterable.ts';
 import { available, listOfType } from './filtered-list.ts';
@@ -23,7 +23,7 @@ import type { ListArguments } from './list-plan.ts';
 import type { PagingArguments } from './paging.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
 import type { Page } from './pages.ts';
-import { withTraits, type FieldResolvers } from './resolver.ts';
+import { withTraits, type FieldResolvers } from '../resolvers/resolver.ts';
 
 interface SearchArguments extends PagingArguments, Pick<ListArguments, 'where' | 'thenBy'> {
   readonly text: string;

@@ -20,7 +20,7 @@ import { checkIsMe } from './caller-in-where.ts';
 import type { ConnectionArguments } from './connections.ts';
 import { filterableOf, hasShortenedBound } from './filterable.ts';
 import { isForLoop, planLoop, type LoopPlan } from './loop-plan.ts';
-import type { FieldInfo } from './resolver.ts';
+import type { FieldInfo } from '../resolvers/resolver.ts';
 import type { Meter } from '#server/graph/query/steps.ts';
 import { meteredValue } from '#server/graph/query/scan.ts';
 

@@ -17,7 +17,7 @@ import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { oncePerRun } from '../operation/once-per-run.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { idOfCaller, personOfCaller } from '../rules/id-of-caller.ts';
-import { withTraits, type Resolver } from './resolver.ts';
+import { withTraits, type Resolver } from '../resolvers/resolver.ts';
 
 interface Arguments {
   readonly where?: Where | null;

@@ -6,7 +6,7 @@ import { mayBeShortened } from '#server/graph/query/sorted-text.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { idOfType } from './arguments.ts';
+import { idOfType } from '../resolvers/arguments.ts';
 
 export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;
 

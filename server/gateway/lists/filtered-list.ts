@@ -28,7 +28,7 @@ import type { Filterable, ListProperty } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { declaredEntity } from './arguments.ts';
+import { declaredEntity } from '../resolvers/arguments.ts';
 import { conditionsForReader } from './caller-in-where.ts';
 import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
 import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
@@ -37,7 +37,7 @@ import { listFieldOf, type ListField, type Row } from './list-field.ts';
 import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { TwoWayList } from './paging.ts';
-import type { FieldInfo } from './resolver.ts';
+import type { FieldInfo } from '../resolvers/resolver.ts';
 import { StepMeter } from '../context/long-work.ts';
 
 /** The list of associations of one row. */

@@ -9,10 +9,10 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { mapKeepingErrors, type GraphReader } from '../context/reader.ts';
 import { answered } from '../rules/visible-queries.ts';
-import { pageLength } from './arguments.ts';
+import { pageLength } from '../resolvers/arguments.ts';
 import { readPage, readPageBackwards, type Page, type PageRequest } from './pages.ts';
 import { Paging, type PagingArguments, type TwoWayList } from './paging.ts';
-import type { FieldResolvers } from './resolver.ts';
+import type { FieldResolvers } from '../resolvers/resolver.ts';
 
 /** An edge of a list, as clients see it. An Association is one. */
 export interface Edge extends ListPosition {

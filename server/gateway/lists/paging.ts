@@ -1,6 +1,6 @@
 /** What `first`, `after`, `last` and `before` mean (https://relay.dev/graphql/connections.htm), for any list that can be read both ways. */
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { pageLength } from './arguments.ts';
+import { pageLength } from '../resolvers/arguments.ts';
 import type { Page } from './pages.ts';
 
 export interface PagingArguments {
