@@ -148,6 +148,22 @@ test('the removal of an entity does not reveal what its properties have hidden',
   expect(await replay(null, 'entitiesChanged(types: ["Post"])', last)).toEqual([signed, anonymous]);
 });
 
+test('a removal is sent if a condition had a match in a very long list', { timeout: 120_000 }, async () => {
+  const { replay, write, writeMany } = await startWithRules(`
+    type Seat @entity @access(read: ["everybody"]) { isFree: Boolean @index, hall: Hall! }
+    type Hall @entity @access(read: ["everybody"]) { seats: [Seat!]! @association(of: "hall") }
+    type Offer @entity @access(read: ["everybody"], where: { hall: { seats: { some: { isFree: { eq: true } } } } }) {
+      hall: Hall!
+    }`);
+  const [hall] = await write({ createHall: {} });
+  // The free seat is not among the newest, which are checked before the length of the list is known.
+  await writeMany(10_001, (nth) => ({ createSeat: { hall, isFree: nth === 9_900 } }));
+  const [offer] = await write({ createOffer: { hall } });
+  await write({ deleteOffer: { id: offer } });
+  const [last] = await write({ createOffer: { hall } });
+  expect(await replay(null, 'entitiesChanged(types: ["Offer"])', last)).toContain(`REMOVED ${offer}`);
+});
+
 test('a replay leaves out what came and went while it was hidden', async () => {
   const { replay, write } = await startWithRules(`
     type Club @entity @access(read: ["everybody"]) { name: String }

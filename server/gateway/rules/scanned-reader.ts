@@ -61,6 +61,10 @@ export class ScannedReader implements ScannedGraph {
     this.#options = options;
   }
 
+  get isPast(): boolean {
+    return this.#reader instanceof PastReader;
+  }
+
   get #inRun(): KnownInRun {
     const { run } = this.#reader;
     if (this.#known?.run === run) return this.#known;

@@ -43,6 +43,8 @@ export interface ScannedGraph extends Meter {
   once?(condition: AssociatedCondition, part: EntityId | string, search: () => Truth): Truth;
   /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
   askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
+  /** The database knows only the present. So a scan of the past reads a long list as far as it may before it asks. */
+  readonly isPast?: boolean;
 }
 
 /** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
@@ -387,7 +389,7 @@ class ListSearch {
   #searchShorterSide(from: EntityId, source: Source): Truth {
     const way = source.reverseLookups?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
     source.reverseLookups?.set(this, way);
-    const lengthMax = source.graph.askDatabase ? beforeDatabaseMax : associatedMax;
+    const lengthMax = prefersDatabase(source.graph) ? beforeDatabaseMax : associatedMax;
     const longer = (length: number): number => Math.min(growth * length, lengthMax);
     for (let length = headLength; ; length = longer(length)) {
       // The reverse lookup serves all lists, so it may cost as much as these have together.
@@ -460,13 +462,13 @@ class ListSearch {
     const prefix = graph.list(from, condition.association, length);
     if (prefix === undefined) return undefined;
     const isAll = prefix.complete && prefix.edges.length <= length;
-    const lengthMax = graph.askDatabase ? beforeDatabaseMax : associatedMax;
+    const lengthMax = prefersDatabase(graph) ? beforeDatabaseMax : associatedMax;
     const isTooLong = !isAll && length === lengthMax;
-    if (isTooLong && graph.askDatabase) return graph.askDatabase(from, condition);
-    const isMet = this.#hasMatch(from, prefix.edges.slice(0, length), source);
+    const isMet = !(isTooLong && prefersDatabase(graph)) && this.#hasMatch(from, prefix.edges.slice(0, length), source);
     if (isMet !== false || isAll) return isMet;
-    if (isTooLong) throw tooManyAssociated();
-    return this.#search(from, lengthMax, source);
+    if (!isTooLong) return this.#search(from, lengthMax, source);
+    if (graph.askDatabase === undefined) throw tooManyAssociated();
+    return graph.askDatabase(from, condition);
   }
 
   #hasMatch(from: EntityId, edges: readonly Association[], source: Source): Truth {
@@ -511,6 +513,10 @@ class ListSearch {
     const entity = candidate.entity ?? source.graph.entity(id);
     return entity === null ? false : entity && isMet;
   }
+}
+
+function prefersDatabase(graph: ScannedGraph): boolean {
+  return graph.askDatabase !== undefined && graph.isPast !== true;
 }
 
 export function tooManyAssociated(): GraphError {

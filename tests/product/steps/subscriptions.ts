@@ -125,7 +125,7 @@ async function followList(run: Run, draws: Draws): Promise<void> {
     for (const { totalCount } of events) deepStrictEqual(totalCount, length);
 }
 
-/** Conditions need the values of that time. A node has only those that were in its cache, and cannot ask the database about a long list. */
+/** Conditions need the values of that time. A node has only those that were in its cache. */
 function knowsPast(
   { app, site: { setup } }: Run,
   actor: Actor,
@@ -139,7 +139,7 @@ function knowsPast(
     ].flatMap((rule) => withInherited(app, rule)),
   );
   if (actor === 'operator' || !/"(where|caller|update|delete|signedIn)"|\(\w+:/.test(rules)) return true;
-  return setup.isPreloaded && !setup.isCacheTiny && !/"(some|none|every)"/.test(rules);
+  return setup.isPreloaded && !setup.isCacheTiny;
 }
 
 /** A subscriber comes back after some commits. It hears of what it sees now, and of the removal of what it saw then. */
