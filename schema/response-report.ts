@@ -68,6 +68,8 @@ export interface PlanOfList {
   readonly wanted: Wanted;
   /** How often the list was read: once for each row that has the field. */
   readonly times: number;
+  /** The sources of its plan, in the order in which they were first tried. Absent: there was nothing to choose. */
+  readonly tried?: readonly ('named' | 'all' | 'head' | 'query')[];
   /** One read may take several ways, and several sources. */
   readonly rules: readonly { readonly how: string; readonly times: number; readonly entries?: number }[];
   readonly sources: readonly (ListSource & { readonly times: number })[];

@@ -126,13 +126,14 @@ export type StoreQuery =
       readonly isOldestFirst?: boolean;
       readonly length: number;
     }
+  /** This kind and `count-of-type` are only for the database (`forDatabase`). */
   | {
       readonly kind: 'entities-of-type';
       readonly type: EntityType;
       readonly before: EntityId | null;
       readonly length: number;
     }
-  /** The first exact matches of `find`. Unlike `find`, it also answers while the index is incomplete. */
+  /** The ids of a `find` with `takesPartial`. Only nodes of 0.9.0 ask it. */
   | {
       readonly kind: 'search';
       readonly type: EntityType;

@@ -1,4 +1,4 @@
-import type { CacheKey, CacheValue, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, type CacheKey, type CacheValue, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { StoreError, type StoreAnswer, type StoreRead } from '#server/graph/store-port.ts';
 import type { LogIndex, EntityId } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
@@ -299,7 +299,7 @@ class QueryBranches {
       case 'find':
       case 'count-found':
       case 'rank':
-        return this.#wantFound(query);
+        return this.#wantFound(query, this.#countsOf(query));
       case 'random': {
         const parameters = [query.type, Math.floor(query.seed * shuffleRange), query.length];
         return this.#wantIds(query.length, [
@@ -390,16 +390,17 @@ class QueryBranches {
     return { isBeyond: () => isBeyond };
   }
 
-  #wantFound(query: FindQuery | FindCountQuery | RankQuery): () => StoreResult {
+  #wantFound(query: FindQuery | FindCountQuery | RankQuery, counts: RowCounts): () => StoreResult {
     const search = searchOf(query, this.#parts.search);
-    if (!this.#isSearchable(query.type)) return () => searchMissing;
+    const isBuilt = this.#isSearchable(query.type);
+    if (!isBuilt && (query.kind !== 'find' || query.takesPartial !== true)) return () => searchMissing;
+    if (!isBuilt && search.isRanked) return () => ({ kind: 'found', places: [], isPartial: true });
     const property = search.among && this.#parts.indexes.missing(search.among);
     if (property !== null) return () => ({ kind: 'index-missing', property });
     if (query.kind === 'rank') return this.#wantRanked(query, search);
-    const counts = this.#countsOf(query);
-    return 'length' in query
-      ? this.#wantPositions({ ...search, after: query.after, length: query.length }, counts)
-      : this.#wantNumber(countBranches(this.#parts, search, counts));
+    if (query.kind === 'count-found') return this.#wantNumber(countBranches(this.#parts, search, counts));
+    const page = this.#wantPositions({ ...search, after: query.after, length: query.length }, counts);
+    return isBuilt ? page : () => ({ ...page(), isPartial: true });
   }
 
   #wantRanked(query: RankQuery, search: Search): () => StoreResult {
@@ -413,15 +414,12 @@ class QueryBranches {
     return () => ({ kind: 'ranked', places: places.sort(compareRanks) });
   }
 
-  /** While the index is not complete, the result has what the index holds, and is marked as partial. */
   #wantSearch(query: QueryOf<'search'>): () => StoreResult {
-    const search = searchOf(query, this.#parts.search);
-    if (search.isRanked && !this.#isSearchable(query.type)) return () => ({ kind: 'ids', ids: [], isPartial: true });
-    const page = this.#wantPositions({ ...search, after: null, length: query.length }, this.#countsOf(query));
+    const find = { ...query, kind: 'find', isNear: false, after: null, takesPartial: true } as const;
+    const page = this.#wantFound(find, this.#countsOf(query));
     return () => {
-      const { places, isPartial } = page();
-      const ids = places.map(({ id }) => id);
-      return { kind: 'ids', ids, isPartial: isPartial || !this.#isSearchable(query.type) };
+      const found = page();
+      return found.kind === 'found' ? { kind: 'ids', ids: idsIn(found), isPartial: found.isPartial } : found;
     };
   }
 

@@ -127,6 +127,18 @@ test('the plans of an operator name the sources, and those of a person also how 
   `);
 });
 
+test('a plan names the sources that were tried, in their order', async () => {
+  const plansOf = await startTracker();
+  const tried = async (list: string) => (await plansOf('ada', `{ ${list} { nodes { id } } } }`))[0]?.tried;
+  const [project, person] = ['project(slug: "web") {', 'person(login: "ada") {'];
+  expect(await tried(`${project} issues(first: 5)`)).toBeUndefined();
+  expect(await tried(`${project} members(where: { id: { isMe: true } })`)).toEqual(['named']);
+  expect(await tried(`${project} notes(orderBy: { text: ASC })`)).toEqual(['all']);
+  expect(await tried(`${project} issues(orderBy: { points: ASC })`)).toEqual(['query']);
+  expect(await tried(`${person} work(where: { points: { lt: 4 } })`)).toEqual(['head']);
+  expect(await tried(`${person} work(where: { points: { gt: 4 } })`)).toEqual(['head', 'query']);
+});
+
 test('a whole list is counted under rules in one way, also if it is sorted', async () => {
   const plansOf = await startTracker(Array.from({ length: 70 }, (_, nth) => `#${nth % 2}`));
   const counts = `{ project(slug: "web") {

@@ -72,6 +72,19 @@ test('the fields of a named fragment have their types in a job', { timeout: 300_
   await checkTypes(folder);
 });
 
+test('a like stores one notice, which only the author reads, and which goes with its post', async () => {
+  const { ada, bob, cleo } = await startRecipe('Stored notices');
+  const post = await batch(ada, { createPost: { text: 'hello', author: ada.id } });
+  for (const person of [ada, bob, bob, cleo])
+    await change(person, '($post: ID!) { like(post: $post) { id } }', { post });
+  const query = '{ notices { totalCount } me { notices { nodes { actor { handle } } } } }';
+  const nodes = ['cleo', 'bob'].map((handle) => ({ actor: { handle } }));
+  expect(await ada.query(query)).toEqual({ notices: { totalCount: 2 }, me: { notices: { nodes } } });
+  expect(await bob.query(query)).toMatchObject({ notices: { totalCount: 0 } });
+  await change(ada, '($post: ID!) { deletePost(input: { id: $post }) { __typename } }', { post });
+  expect(await ada.query(query)).toMatchObject({ notices: { totalCount: 0 } });
+});
+
 test('a moderator hides a reported post, and the audit log keeps that', async () => {
   const [withoutPost = ''] = page.take('type Person @entity').split('type Post');
   const { ada, bob, cleo, graph } = await startRecipe('Moderation: reports, hiding and an audit log', {

@@ -74,6 +74,31 @@ test('banned calls are not made', () => {
   expect(found).toEqual([]);
 });
 
+/** The files that read without rules beside the lists and the rules, and why that leaks nothing. Add none without need. */
+const readersWithoutRules: Readonly<Record<string, string>> = {
+  'server/gateway/operation/operation-context.ts': 'it provides both readers',
+  'server/gateway/resolvers/changes.ts': 'VisibleChanges decides each change',
+  'server/gateway/resolvers/entity-fields.ts': 'a long text belongs to a visible property',
+  'server/gateway/resolvers/queries.ts': 'it finds the ids of a name, and reads these under the rules',
+  'server/gateway/resolvers/stored-values.ts': 'only operators may ask',
+  'server/modules/accounts/resolvers.ts': 'it reads the account of the client',
+  'server/modules/files/held-file.ts': 'a file belongs to a visible property',
+  'server/modules/files/keep-addresses.ts': 'only operators may ask',
+  'server/modules/import-marks/module.ts': 'only operators may ask',
+  'server/modules/inspection/explain-change.ts': 'only operators may ask',
+  'server/modules/inspection/why.ts': 'only operators may ask',
+  'server/modules/my-data/file-lines.ts': 'a file belongs to a visible property',
+  'server/modules/my-data/my-data-route.ts': 'it finds the entity of the client',
+};
+
+test('only lists, rules and a few named files read without rules', () => {
+  const others = sources
+    .filter(({ isTest, path, text }) => !isTest && /^server\/(?!graph\/)/.test(path) && /\bunfiltered\b/.test(text))
+    .map(({ path }) => path)
+    .filter((path) => !/^server\/gateway\/(lists|paths|rules)\//.test(path));
+  expect(others.sort()).toEqual(Object.keys(readersWithoutRules));
+});
+
 /** The test code that matches all patterns. */
 function testsWith(...patterns: readonly RegExp[]): readonly string[] {
   return sources

@@ -10,6 +10,7 @@ const plan: PlanOfList = {
   line: 3,
   wanted: 'page',
   times: 4,
+  tried: ['head', 'query'],
   rules: [{ how: 'checked for each entry', times: 4, entries: 1200 }],
   sources: [
     { from: 'memory', detail: 'an index', times: 3 },
@@ -28,7 +29,7 @@ function shown(plans: readonly PlanOfList[], leftOut?: number): string {
 
 it('counts only the ways and sources that some of the reads took', () => {
   expect(shown([plan])).toMatch(
-    /\.issues line 3 page × 4 checked 1.200 entries one by one an index × 3 database: it does not fit × 1 80$/,
+    /\.issues line 3 page × 4 head, query checked 1.200 entries one by one an index × 3 database: it does not fit × 1 80$/,
   );
 });
 

@@ -14,7 +14,7 @@ export function ListPlans({ plans, leftOut }: Props): ReactNode {
   return (
     <>
       <table className="list-plans" aria-label="The plans of the lists">
-        <TableHead of={['List', 'Wanted', 'Rules', 'Source', 'Steps']} />
+        <TableHead of={['List', 'Wanted', 'Plan', 'Rules', 'Source', 'Steps']} />
         <tbody>
           {plans.map((plan, position) => (
             <Plan key={position} plan={plan} />
@@ -29,7 +29,7 @@ export function ListPlans({ plans, leftOut }: Props): ReactNode {
 }
 
 function Plan({ plan }: { readonly plan: PlanOfList }): ReactNode {
-  const { field, line, wanted, times, rules, sources, steps, failures } = plan;
+  const { field, line, wanted, times, tried, rules, sources, steps, failures } = plan;
   /** What holds for all reads needs no number. */
   const share = (some: number): string => (some === times ? '' : timesOf(some));
   return (
@@ -49,6 +49,7 @@ function Plan({ plan }: { readonly plan: PlanOfList }): ReactNode {
         {wanted}
         {times === 1 ? '' : timesOf(times)}
       </td>
+      <td>{tried?.join(', ') ?? '–'}</td>
       <td>
         {rules.map(({ how, entries, times: some }) => (
           <div key={how}>

@@ -1,7 +1,6 @@
-import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
 import type { AnyIndexedQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import { operators } from '#server/graph/query/operators.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
@@ -42,29 +41,17 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'indexed':
     case 'count-indexed':
       return answerList(graph, query);
-    case 'entities-of-type':
-      return answerList(graph, asIndexed(query));
-    case 'count-of-type':
-      return answerList(graph, asIndexedCount(query));
     case 'find':
     case 'count-found':
     case 'rank':
       return answerSearch(graph, query);
-    case 'search': {
-      const { result, ...rest } = answerSearch(graph, asFind(query));
-      return { ...rest, result: result && { kind: 'ids', ids: idsIn(result), isPartial: false } };
-    }
     case 'page':
       return answerPage(graph, query);
     case 'groups':
       return query.within !== null || graph.isWhole(query.type)
         ? answerList(graph, query)
         : refused(graph, reasons.notWhole);
-    case 'random':
-    case 'most-connected':
-    case 'table-page':
-    case 'lists-page':
-    case 'deleting':
+    default:
       return refused(graph, reasons.kind);
   }
 }

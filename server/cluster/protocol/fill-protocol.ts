@@ -81,7 +81,7 @@ export const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
     order: is.optional(is.fields({ sumOf: is.orNull(is.string), ...isDirection })),
     length: is.count,
   },
-  find: { ...isFind, after: is.orNull(isFindPosition), length: is.count },
+  find: { ...isFind, after: is.orNull(isFindPosition), length: is.count, takesPartial: is.optional(is.flag) },
   'count-found': isFind,
   rank: { ...isSearch, after: is.orNull(isRankPosition), length: is.count },
 });

@@ -12,6 +12,7 @@ import { isAbsent } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { forDatabase } from '#server/graph/query/type-queries.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import type { AnsweredCommits, NodeCore } from '../node-core.ts';
 import { withDeadline } from '../clock.ts';
@@ -410,12 +411,12 @@ export class NodeReadSession implements ReadSession {
       return dependencies === null || options.min > cache.appliedIndex ? Infinity : touched.lastTouch(dependencies);
     });
     const min = Math.min(options.min, Math.max(cache.horizon, ...lastTouches)) as LogIndex;
-    const { asOfIndex, results } = await fills.query(queries, { ...options, min });
+    const { asOfIndex, results } = await fills.query(queries.map(forDatabase), { ...options, min });
     return { asOfIndex: asOfIndex < min ? asOfIndex : later(asOfIndex, options.min), results };
   }
 
   #dependenciesOf(query: StoreQuery): readonly Dependency[] | null {
-    return dependenciesOfQuery(query, this.#options.indexes.declarations);
+    return dependenciesOfQuery(forDatabase(query), this.#options.indexes.declarations);
   }
 
   advance(index: LogIndex): Promise<void> | null {
@@ -543,14 +544,15 @@ export class NodeReadSession implements ReadSession {
     this.#areResultsTorn = false;
     return [...(this.#results ?? [])].flatMap(([text, pinned]) => {
       if (asked.has(text)) return [];
-      const isKept = (!isWhole || canRoll(pinned.query)) && this.#resultAt(pinned, appliedIndex) !== undefined;
+      const isKept =
+        (!isWhole || canRoll(forDatabase(pinned.query))) && this.#resultAt(pinned, appliedIndex) !== undefined;
       return isKept ? [] : [pinned.query];
     });
   }
 
   /** The result as it was at an index. Undefined if it was another one there, or may have been. */
-  #resultAt({ query, result, asOfIndex }: PinnedResult, index: LogIndex): StoreResult | undefined {
-    const { cache } = this.#options;
+  #resultAt({ query: asked, result, asOfIndex }: PinnedResult, index: LogIndex): StoreResult | undefined {
+    const [{ cache }, query] = [this.#options, forDatabase(asked)];
     if (asOfIndex === index) return result;
     if (asOfIndex > index) return undefined;
     if (canRoll(query))

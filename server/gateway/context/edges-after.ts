@@ -1,14 +1,12 @@
 import type { ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { growth } from '#server/graph/lists/page-fill.ts';
 import { pageInPrefix } from '#server/graph/query/page-of-list.ts';
 import { andThen, type MaybePromise } from './maybe-promise.ts';
 
 /** The longest prefix, from the head of a list, that a path reads at once. Beyond it, the path reads pages. */
 export const prefixLengthMax = 2_000;
-
-/** If more is needed of a list, this many times as much is read. */
-export const growth = 4;
 
 interface Lists {
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix>;

@@ -5,6 +5,7 @@
 import type { FieldNode } from 'graphql';
 import type { ListSource, PlanOfList, Wanted } from '#schema/response-report.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import type { ListSource as PlannedSource } from '#server/graph/lists/plan.ts';
 import { askingField } from './asking-field.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 
@@ -40,6 +41,7 @@ const ranks = { count: 0, edges: 1, query: 2 } as const;
 /** The notes on one read of one list. */
 class ListRead {
   readonly plans: ExplainedLists;
+  readonly tried = new Set<PlannedSource>();
   readonly ways = new Set<RuleWay>();
   readonly checked = new Set<EntityId>();
   /** By their details. */
@@ -158,13 +160,15 @@ function byKey<Key extends string, Value>(map: ReadonlyMap<Key, Value>): readonl
 /** Adds up the reads of one plan. */
 class PlanSum {
   times = 0;
+  #tried = new Set<PlannedSource>();
   readonly #ways = new Map<RuleWay, number>();
   readonly #sources = new Map<string, PlanOfList['sources'][number]>();
   #entries = 0;
   #steps = 0;
   #failures = 0;
 
-  add({ checked, sources, steps, ways }: ListRead): void {
+  add({ checked, sources, steps, tried, ways }: ListRead): void {
+    this.#tried = this.#tried.union(tried);
     this.times += 1;
     this.#entries += checked.size;
     this.#steps += steps;
@@ -186,6 +190,14 @@ class PlanSum {
       ...(way === 'checked' && { entries: this.#entries }),
     }));
     const [sources, steps] = [byKey(this.#sources).map(([, source]) => source), Math.ceil(this.#steps)];
-    return { times: this.times, rules, sources, steps, ...(this.#failures > 0 && { failures: this.#failures }) };
+    const tried = this.#tried.size > 0 && { tried: [...this.#tried] };
+    return {
+      times: this.times,
+      ...tried,
+      rules,
+      sources,
+      steps,
+      ...(this.#failures > 0 && { failures: this.#failures }),
+    };
   }
 }

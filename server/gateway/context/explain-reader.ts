@@ -58,6 +58,7 @@ export class ExplainReader extends Reader {
     const [read, session] = [this.#plans.current, this.#session];
     if (read === undefined || session === null || result === undefined) return result;
     const work = session.lastWork();
+    if (query.kind !== 'page') read.tried.add('query');
     read.steps += work?.steps ?? 0;
     read.noteSource(
       'query',

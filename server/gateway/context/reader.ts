@@ -16,7 +16,7 @@ import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/grap
 import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import { deletionUnderWay } from '#server/graph/deletion/under-way.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
-import { loopThresholds } from '#server/graph/query/thresholds.ts';
+import { bound } from '#server/graph/bound.ts';
 import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import { edgesAfter, type WantedEdges } from './edges-after.ts';
 import { LongWork } from './long-work.ts';
@@ -31,6 +31,8 @@ import { estimatedBytes, missedQueryBytes } from '../memory/estimates.ts';
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
 const lookupsPerPayment = 128;
+/** The look-ups of the loop of a field, for one list and for all lists of a run. */
+export const loopLookupsMax = { ofList: bound(4_000, { small: 60 }), ofRun: 400_000 };
 
 type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;
 
@@ -452,8 +454,8 @@ export class Reader {
   /** Whether the run may begin a loop over a list, given whether the cache has all entities of its type. */
   mayLoop(isWhole: boolean): boolean {
     const { triesLoops, skipsChecks } = policyOf(this.#run);
-    const hasRoom = this.#lookups + 2 * loopThresholds.lookups < lookupsPerRunMax;
-    return (isWhole ? skipsChecks : triesLoops) && hasRoom && this.#looped < loopThresholds.lookupsOfRun;
+    const hasRoom = this.#lookups + 2 * loopLookupsMax.ofList < lookupsPerRunMax;
+    return (isWhole ? skipsChecks : triesLoops) && hasRoom && this.#looped < loopLookupsMax.ofRun;
   }
 
   /** Counts all look-ups since `lookups` as one, like the query that the loop stands for. */

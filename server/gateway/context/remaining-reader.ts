@@ -1,35 +1,30 @@
 /**
  * The graph as it will be when the large deletions have ended. While one is under way, every look-up of a `Reader` passes through here, below the rules.
- * So resolvers, rules and exports see no doomed entity, and need not know of deletions. Only the stored counts of lists and types lag.
+ * So resolvers, rules and exports see no doomed entity, and need not know of deletions. Only the stored counts of lists lag.
  *
  * Most results have no doomed entity. So a list or a page is first read as usual and checked, and only otherwise asked with a further condition.
  */
 import { bound } from '#server/graph/bound.ts';
-import {
-  idsIn,
-  withAllConditions,
-  withOnly,
-  type ListPrefix,
-  type StoreQuery,
-  type StoreResult,
-} from '#server/graph/cache-key.ts';
+import { idsIn, withAllConditions, type ListPrefix } from '#server/graph/cache-key.ts';
+import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { amongStaying, areDoomed, cascadesFrom } from '#server/graph/deletion/doomed-conditions.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
-import { asFind, asIndexed } from '#server/graph/query/general-queries.ts';
+import { HeadStream, PageFill } from '#server/graph/lists/page-fill.ts';
 import type { Conditions, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-indexes.ts';
 import { not } from '#server/graph/rules/logic.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from './maybe-promise.ts';
 import type { LongWork } from './long-work.ts';
+import { QueryHead } from './query-head.ts';
 
 /** This many doomed entries at the head of a list are skipped one by one. A query finds what follows more. */
 const skippedMax = bound(256, { small: 1 });
-/** A query misses doomed entities that are too far below their mark. So it is asked again for this many more, until the page is full. */
-const spareLengths = [0, 256, 10_000];
+/** A query misses doomed entities that are too far below their mark. Up to this many of them are skipped in its result. */
+const missedMax = 10_000;
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type ListQuery = Extract<StoreQuery, { readonly length: number }>;
@@ -97,13 +92,7 @@ export class RemainingReader {
       case 'indexed':
       case 'find':
       case 'rank':
-        return (yield* this.#checked(query, 0)) ?? (yield* this.#filled(this.#ofStaying(query)));
-      case 'entities-of-type':
-        return (yield* this.#checked(query, 0)) ?? (yield* this.#filled(this.#ofStaying(asIndexed(query))));
-      case 'search': {
-        const found = (yield* this.#checked(query, 0)) ?? (yield* this.#filled(this.#ofStaying(asFind(query))));
-        return found.kind === 'found' ? { kind: 'ids', ids: idsIn(found), isPartial: found.isPartial } : found;
-      }
+        return (yield* this.#checked(query, { hasFallback: true })) ?? (yield* this.#filled(this.#ofStaying(query)));
       case 'random':
       case 'most-connected':
         return yield* this.#filled(query);
@@ -112,10 +101,7 @@ export class RemainingReader {
       case 'groups':
       case 'count-found':
         return yield* waitFor(this.#stored.query(this.#ofStaying(query)));
-      case 'count-of-type':
-      case 'deleting':
-      case 'table-page':
-      case 'lists-page':
+      default:
         return yield* waitFor(this.#stored.query(query));
     }
   }
@@ -123,13 +109,10 @@ export class RemainingReader {
   /** The doomed entities are subtracted, since the database finds those from their marks. */
   *#count(query: IndexedCountQuery): Waiting<StoreResult> {
     const { type, within, where } = query;
-    const whole = (): MaybePromise<StoreResult> =>
-      within === null
-        ? this.#stored.query({ kind: 'count-of-type', type })
-        : andThen(this.#stored.count(within.from, within.association), (value) => ({ kind: 'number', value }));
-    const isWhole = where.length === 0 && (within === null || within.isIntact === true);
-    const counts = [
-      isWhole ? whole() : this.#stored.query(query),
+    const counts: MaybePromise<StoreResult>[] = [
+      where.length === 0 && within?.isIntact === true
+        ? andThen(this.#stored.count(within.from, within.association), (value) => ({ kind: 'number', value }))
+        : this.#stored.query(query),
       this.#stored.query(withMore(query, areDoomed(this.#declarations, type))),
     ];
     const results = yield* waitFor(allOf(counts));
@@ -142,15 +125,11 @@ export class RemainingReader {
     const { from, type, length } = page;
     if (yield* waitFor(this.#isDoomed(from))) return noEdges;
     if (this.#outlivesEnd(type)) return yield* waitFor(read(length));
-    for (const wanted of [length, length + skippedMax]) {
-      const stored = yield* waitFor(read(wanted));
-      const head = stored.edges.slice(0, wanted);
-      const staying = new Set(yield* this.#staying(head.map(({ to }) => to)));
-      const edges = head.filter(({ to }) => staying.has(to));
-      const isAll = stored.complete && stored.edges.length <= wanted;
-      if (isAll || edges.length >= Math.min(length, head.length))
-        return { edges: edges.slice(0, length), complete: isAll && edges.length <= length };
-    }
+    const staying = (edges: readonly Association[]) => this.#staying(edges, ({ to }) => to);
+    const fill = new PageFill(new HeadStream((wanted) => waitFor(read(wanted))), staying, length + skippedMax);
+    const isFilled = (yield* fill.upTo(length)) || fill.found.length === fill.checked;
+    if (isFilled)
+      return { edges: fill.found.slice(0, length), complete: fill.head.complete && fill.found.length <= length };
     const toType = this.#declarations.associations.get(type)?.toType;
     const found = toType === undefined ? null : yield* this.#filled(this.#ofStaying(entriesOf(page, toType)));
     if (found?.kind !== 'ids') throw tooManyDoomed();
@@ -159,22 +138,17 @@ export class RemainingReader {
   }
 
   *#filled(query: ListQuery): Waiting<StoreResult> {
-    for (const spare of spareLengths) {
-      const result = yield* this.#checked(query, spare);
-      if (result !== null) return result;
-    }
-    throw tooManyDoomed();
+    const result = yield* this.#checked(query, { hasFallback: false });
+    if (result === null) throw tooManyDoomed();
+    return result;
   }
 
-  /** Asks for `spare` more entities than the query does, and leaves out the doomed ones. Null: too few are left. */
-  *#checked(query: ListQuery, spare: number): Waiting<StoreResult | null> {
-    const length = query.length + spare;
-    const result = yield* waitFor(this.#stored.query({ ...query, length }));
-    const ids = idsIn(result);
-    const staying = (yield* this.#staying(ids)).slice(0, query.length);
-    if (staying.length === ids.length) return result;
-    const isAll = ids.length < length && !('isPartial' in result && result.isPartial);
-    return isAll || staying.length === query.length ? withOnly(result, staying) : null;
+  /** Leaves out the doomed entities. Null: too few are left. */
+  *#checked(query: ListQuery, options: { readonly hasFallback: boolean }): Waiting<StoreResult | null> {
+    const skipped = options.hasFallback ? skippedMax : missedMax;
+    const ask = (length: number) => andThen(this.#stored.query({ ...query, length }), (result) => ({ result, length }));
+    const head = new QueryHead(ask, (ids) => perform(this.#staying(ids, (id) => id)), query.length + skipped);
+    return (yield* head.first(query.length, options)) ?? head.unchanged;
   }
 
   #amongStaying(query: StoreQuery): StoreQuery {
@@ -194,12 +168,12 @@ export class RemainingReader {
     return andThen(allOf(ids.map((id) => this.#isDoomed(id))), (are) => (are.includes(true) ? null : value));
   }
 
-  *#staying(ids: readonly EntityId[]): Waiting<readonly EntityId[]> {
-    const isDoomed = (id: EntityId) => this.#isDoomed(id);
+  *#staying<Item>(items: readonly Item[], idOf: (item: Item) => EntityId): Waiting<readonly Item[]> {
+    const isDoomed = (item: Item) => this.#isDoomed(idOf(item));
     const are = yield* waitFor(
-      ids.length <= listLengthMax ? allOf(ids.map(isDoomed)) : this.#reader.work.map(ids, isDoomed),
+      items.length <= listLengthMax ? allOf(items.map(isDoomed)) : this.#reader.work.map(items, isDoomed),
     );
-    return ids.filter((_, position) => !are[position]);
+    return items.filter((_, position) => !are[position]);
   }
 
   #isDoomed(id: EntityId): MaybePromise<boolean> {

@@ -318,7 +318,7 @@ class Compiler {
     let compiledBytes = documentBytes.selection;
     for (const nodes of fields.values())
       compiledBytes += documentBytes.field + nodes.length * itemBytes + compiledValueBytes(nodes[0]?.arguments);
-    context.unfiltered.memory?.addLoaded(compiledBytes);
+    context.run.memory?.addLoaded(compiledBytes);
     this.#keep(compiledBytes);
     const steps = [...fields].flatMap(([responseName, nodes]) => this.#step(type, responseName, nodes) ?? []);
     // The names count as well, since they are written for each object.

@@ -144,7 +144,7 @@ export class ProgramRun {
     this.args = args;
     this.parts = parts;
     this.#onLate = onLate;
-    this.#memory = context.unfiltered.memory;
+    this.#memory = context.run.memory;
   }
 
   /** Counts data of the answer. Throws an error that ends the run. */

@@ -75,8 +75,7 @@ export class Aggregation implements Summary {
   #count(): MaybePromise<number> {
     const [{ type, isPlain }, within] = [this.#plan, this.#within];
     if (within?.isIntact === true && isPlain) return this.#context.reader.count(within.from, within.association);
-    const queryOf = (where: Conditions): StoreQuery =>
-      isPlain && within === null ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
+    const queryOf = (where: Conditions): StoreQuery => ({ kind: 'count-indexed', type, within, where });
     return andThen(this.#row?.field.count(this.#row), (count) => count ?? andThen(this.#ask(queryOf), numberIn));
   }
 

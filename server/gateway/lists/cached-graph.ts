@@ -1,9 +1,9 @@
 import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { wholeLengths } from '#server/graph/lists/plan.ts';
 import type { KeyedCombination } from '#server/graph/query/indexed-query.ts';
 import type { ScannedGraph } from '#server/graph/query/scan.ts';
-import { thresholds } from '#server/graph/query/thresholds.ts';
 import type { EntryIds } from '../context/ids-cache.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
@@ -55,7 +55,7 @@ export class CachedGraph implements ScannedGraph {
       return edge === null ? emptyList : { edges: [edge], complete: true };
     }
     const count = context.unfiltered.cachedCount(from, type) ?? Infinity;
-    if (count > thresholds.shortList) throw loopEnded;
+    if (count > wholeLengths.conditions) throw loopEnded;
     return { edges: this.visible(from, type, this.storedEdges(from, type, count)), complete: true };
   }
 

@@ -4,6 +4,8 @@ import type { Entity, ListPosition, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
+import { reversed } from '#server/graph/query/indexed-query.ts';
+import { countOfType, pageOfType } from '#server/graph/query/type-queries.ts';
 import { planned, type ExplainedLists } from '../context/explain-lists.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
@@ -185,17 +187,9 @@ export function allOfType(context: OperationContext, type: string, args: PagingA
     {
       positionOf: (cursor) => decodeCursor(cursor).to,
       compare: ({ to }, id) => id - to,
-      forwards: (length, id) =>
-        read({ kind: 'entities-of-type', type, before: id, length: length + 1 }, length, id !== null),
-      backwards: (length, id) => {
-        const all = { kind: 'indexed', type, within: null, where: [], order: null, isOldestFirst: true } as const;
-        return read(
-          { ...all, after: id === null ? null : { value: null, id }, length: length + 1 },
-          length,
-          id !== null,
-        );
-      },
-      count: () => andThen(reader.query({ kind: 'count-of-type', type }), numberIn),
+      forwards: (length, id) => read(pageOfType(type, id, length + 1), length, id !== null),
+      backwards: (length, id) => read(reversed(pageOfType(type, id, length + 1)), length, id !== null),
+      count: () => andThen(andThen(reader.query(countOfType(type)), answered), numberIn),
     },
     args,
   );

@@ -184,11 +184,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   #countByQuery(): MaybePromise<number | null> {
     const within = this.#within;
     const countOf = (plan: ListPlan): StoreQuery => {
-      const { type } = plan;
-      const where = plan.isGuarded ? readable(plan) : plan.where;
-      return where.length === 0 && within === null
-        ? { kind: 'count-of-type', type }
-        : { kind: 'count-indexed', type, within, where };
+      return { kind: 'count-indexed', type: plan.type, within, where: plan.isGuarded ? readable(plan) : plan.where };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
   }

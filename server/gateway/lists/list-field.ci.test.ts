@@ -133,7 +133,9 @@ test('an empty list costs one look-up and no query', async () => {
     await ask(shared, 'ada', inRows(field));
     expect(lookups() - ofRows).toBe(10);
   }
-  expect(shared.node.state.fills.flatMap(({ queries }) => queries).filter((query) => 'within' in query)).toEqual([]);
+  expect(
+    shared.node.state.fills.flatMap(({ queries }) => queries).filter((query) => 'within' in query && query.within),
+  ).toEqual([]);
 });
 
 test('counting the entries of a plain list before a cursor notes no older ones as readable', async () => {

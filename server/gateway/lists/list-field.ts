@@ -1,27 +1,27 @@
 /**
  * A field that filters, sorts or groups a list of associations, prepared once for all rows of a run. For each row it
- * loops over a few cached entries:
- *
- * - the one that a unique combination names,
- * - all entries of a short list,
- * - those of a long list that a condition names, or that lead to the client, or
- * - the head of a long list, if most entries match.
+ * loops over the few cached entries that `planOf` chooses.
  *
  * A loop that misses a value waits for it, and begins again. A method returns undefined if there is no such way, or the
  * loop goes on missing values. The planner then answers a query.
  */
+import { bound } from '#server/graph/bound.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { PageFill } from '#server/graph/lists/page-fill.ts';
+import { planOf, wholeLengths, type ListFacts, type Plan } from '#server/graph/lists/plan.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { boundConditions, clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { namedKey, type NamedKey } from '#server/graph/query/named-keys.ts';
 import { Scan, type Truth } from '#server/graph/query/scan.ts';
-import { loopThresholds, thresholds } from '#server/graph/query/thresholds.ts';
+import { thresholds } from '#server/graph/query/thresholds.ts';
 import { reverseLookup } from '#server/graph/query/reverse-lookup.ts';
+import { Ready } from '#server/graph/ready.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { loopLookupsMax } from '../context/reader.ts';
 import { oncePerRun } from '../operation/once-per-run.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { isIntact } from '../rules/schema-history.ts';
@@ -59,6 +59,13 @@ const sources = {
   backwards: 'the lists that its conditions lead back to',
 };
 
+/** How often the loop of one list waits for values that it has missed. */
+const waitsMax = bound(6, { small: 2 });
+/** The most entries of a long list that are found from the client, and then checked one by one. */
+const namedMax = bound(256, { small: 3 });
+/** From this length on, what all clients read of each entry is cached between requests. */
+const sharedLength = bound(8, { small: 1 });
+
 const nobody: readonly EntityId[] = [];
 const noEdges: readonly Association[] = [];
 
@@ -82,6 +89,7 @@ export class ListField {
   readonly connections = new Map<EntityId, Connection>();
   readonly #context: OperationContext;
   readonly #association: AssociationDeclaration;
+  readonly #type: string;
   readonly #loop: LoopPlan;
   readonly #isIntact: boolean;
   readonly #isWhole: boolean;
@@ -93,6 +101,12 @@ export class ListField {
   #seesClient: boolean | undefined;
   /** The key that finds the only match, if the conditions name one. */
   readonly #key: NamedKey | undefined;
+  /** The facts for `planOf` that are the same for all rows. */
+  readonly #names: ListFacts['names'];
+  readonly #work: ListFacts['work'];
+  readonly #isDense: boolean;
+  /** The conditions are only about the entries' own values, so a count needs no edges. */
+  readonly #isAboutValues: boolean;
   #person: readonly EntityId[] | undefined;
 
   constructor(context: OperationContext, association: AssociationDeclaration, plan: ListPlan) {
@@ -101,6 +115,7 @@ export class ListField {
     this.plan = plan;
     this.#context = context;
     this.#association = association;
+    this.#type = association.type;
     this.#loop = loop;
     this.#isIntact = isIntact(context, association);
     this.#isWhole = context.unfiltered.holdsAll(plan.type);
@@ -110,11 +125,17 @@ export class ListField {
       knownEdge: (from, type, to) => this.#seesEdge(from, type, to),
     });
     this.#key = context.wasList(association.inverse ?? '') ? undefined : namedKey(loop.search);
+    const { associated, inSets, namesEnds, needsEdges, start } = loop;
+    const takesIds = this.#isWhole && !needsEdges;
+    this.#names = this.#key !== undefined || start?.[0]?.kind === 'ids' ? 'entries' : start && 'lists';
+    this.#work = takesIds && inSets.length > 0 ? 'set' : namesEnds ? 'nothing' : 'conditions';
+    this.#isDense = loop.isDense && this.#isWhole;
+    this.#isAboutValues = takesIds && associated.length === 0 && this.#names === null;
   }
 
   /** The list of an entity, as queries name it. */
   listOf(from: EntityId): IndexedList {
-    return { from, association: this.#association.type, isIntact: this.#isIntact };
+    return { from, association: this.#type, isIntact: this.#isIntact };
   }
 
   /** The conditions for a query about the list of an entity, as `conditionsForReader` returns them. */
@@ -133,9 +154,11 @@ export class ListField {
     use: (edges: readonly Association[]) => Result,
   ): MaybePromise<Result | undefined> {
     return this.#inLoop(row.from, (count) => {
-      const edges = this.#isIntersected(count)
-        ? this.#edgesTo(this.#matchingEnds(row, count), row.from, head)
-        : this.#matches(row.from, count, head);
+      const plan = this.#planOf(count, head === null ? 'all' : 'head', this.#work);
+      const edges =
+        plan[0] === 'all' && this.#work === 'set'
+          ? this.#edgesTo(this.#matchingEnds(row, count), row.from, head)
+          : this.#matches(row.from, count, plan, head);
       return edges && use(edges);
     });
   }
@@ -143,8 +166,11 @@ export class ListField {
   /** The number of these edges. */
   count(row: Row): MaybePromise<number | undefined> {
     return this.#inLoop(row.from, (count) => {
-      const takesIds = this.#isIntersected(count) || this.#isCounted(row.from, count);
-      return (takesIds ? this.#matchingEnds(row, count) : this.#matches(row.from, count, null))?.length;
+      const isLong = count > wholeLengths.conditions && count <= wholeLengths.valuesAndRules;
+      const isChecked = isLong && this.#isAboutValues && inMemory(this.#context.checksEntries(row.from, this.#type));
+      const plan = this.#planOf(count, 'all', isChecked ? 'valuesAndRules' : this.#work);
+      const takesIds = plan[0] === 'all' && (this.#work === 'set' || this.#isAboutValues);
+      return (takesIds ? this.#matchingEnds(row, count) : this.#matches(row.from, count, plan, null))?.length;
     });
   }
 
@@ -157,14 +183,14 @@ export class ListField {
     const reader = this.#context.unfiltered;
     if (!this.#isIntact || !this.plan.isForLoop || !reader.mayLoop(this.#isWhole)) return undefined;
     const before = reader.lookups;
-    this.#graph.lookupsMax = before + loopThresholds.lookups;
+    this.#graph.lookupsMax = before + loopLookupsMax.ofList;
     try {
-      const count = reader.cachedCount(from, this.#association.type) ?? this.#missedCount(from);
+      const count = reader.cachedCount(from, this.#type) ?? this.#missedCount(from);
       return count === undefined ? undefined : loop(count);
     } catch (error) {
       if (error !== loopEnded) throw error;
       const missed = takeMissed();
-      return missed === null || waits === loopThresholds.waits ? undefined : this.#again(missed, from, loop, waits + 1);
+      return missed === null || waits === waitsMax ? undefined : this.#again(missed, from, loop, waits + 1);
     } finally {
       const noted = this.#context.plans?.current;
       if (noted !== undefined) noted.steps += reader.lookups - before;
@@ -186,8 +212,7 @@ export class ListField {
   #missedCount(from: EntityId): number | undefined {
     const reader = this.#context.unfiltered;
     if (!reader.hasCachedCounts) return undefined;
-    const isNamed = this.#key !== undefined || this.#loop.start?.[0]?.kind === 'ids';
-    return isNamed ? Infinity : inMemory(reader.count(from, this.#association.type));
+    return this.#names === 'entries' ? Infinity : inMemory(reader.count(from, this.#type));
   }
 
   /** Counts the work of `use`. */
@@ -208,41 +233,26 @@ export class ListField {
     return (edge && this.#graph.entity(edge.to)?.id) ?? null;
   }
 
-  #matches(from: EntityId, count: number, head: Head | null): readonly Association[] | undefined {
-    const { type } = this.#association;
-    if (count === 0) return this.#graph.storedEdges(from, type, count);
-    const { isDense, namesEnds, start } = this.#loop;
+  #planOf(length: number, wanted: ListFacts['wanted'], work: ListFacts['work']): Plan {
+    return planOf({ wanted, names: this.#names, length, work, isDense: this.#isDense });
+  }
+
+  #matches(from: EntityId, count: number, plan: Plan, head: Head | null): readonly Association[] | undefined {
+    if (count === 0) return this.#graph.storedEdges(from, this.#type, count);
     if (!this.#bindClient(from, count)) return noEdges;
-    const key = this.#key?.at(from, this.#parameters);
-    if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
-    const named =
-      start && (this.#isWhole || start[0]?.kind === 'ids') ? this.#unplanned(() => this.#namedBy(start, count)) : null;
-    if (named) return this.#among(from, named, start?.[0]?.kind === 'ids' ? sources.named : sources.backwards);
-    if (head !== null && isDense && this.#isWhole) return this.#atHead(from, head, count);
-    if (namesEnds || count > thresholds.shortList) return undefined;
-    return this.#matchingEdges(from, this.#graph.storedEdges(from, type, count));
-  }
-
-  /** Whether the list is checked against a set of the client. A much longer one is read from the client's end. */
-  #isIntersected(count: number): boolean {
-    const { inSets, needsEdges, start } = this.#loop;
-    const hasSet = inSets.length > 0 && !needsEdges && start?.[0]?.kind !== 'ids';
-    return hasSet && this.#isWhole && count > 0 && count <= loopThresholds.intersected;
-  }
-
-  /** Whether a count checks the ids of the list. No index helps if that is short, or if each entry needs its rules. */
-  #isCounted(from: EntityId, count: number): boolean {
-    const { associated, needsEdges, start } = this.#loop;
-    if (count === 0 || count > loopThresholds.counted || !this.#isWhole) return false;
-    const isAboutValues = associated.length === 0 && start === null && this.#key === undefined && !needsEdges;
-    return (
-      isAboutValues &&
-      (count <= thresholds.shortList || inMemory(this.#context.checksEntries(from, this.#association.type)))
-    );
+    for (const source of plan) {
+      if (source === 'query') break;
+      this.#context.plans?.current?.tried.add(source);
+      if (source === 'all') return this.#matchingEdges(from, this.#graph.storedEdges(from, this.#type, count));
+      const edges = source === 'named' ? this.#named(from, count) : head && this.#atHead(from, head, count);
+      if (edges) return edges;
+    }
+    return undefined;
   }
 
   #matchingEnds(row: Row, count: number): readonly EntityId[] {
-    const [{ from }, { type }, context] = [row, this.#association, this.#context];
+    const [{ from }, type, context] = [row, this.#type, this.#context];
+    context.plans?.current?.tried.add('all');
     if (row.matches !== undefined && context.plans === null) return row.matches;
     if (!this.#bindClient(from, count)) return nobody;
     return (row.matches = this.#visibleMatches(this.#candidateEnds(from, count), (ids) => {
@@ -256,7 +266,7 @@ export class ListField {
   #candidateEnds(from: EntityId, count: number): readonly EntityId[] {
     const [{ own, shared }, association] = [this.#loop, this.#association];
     const stored = () => this.#graph.storedEnds(from, association.type, count);
-    if (shared === null || count < loopThresholds.shared) return this.#candidates(stored());
+    if (shared === null || count < sharedLength) return this.#candidates(stored());
     const { question, step } = shared;
     const { ids, ends } = this.#context.sharedIds({ association, from, question }, () => {
       const matches = this.#meeting(stored(), own);
@@ -270,7 +280,7 @@ export class ListField {
 
   #edgesTo(ends: readonly EntityId[], from: EntityId, head: Head | null): readonly Association[] {
     const shown = head?.after === null ? ends.slice(0, head.length) : ends;
-    const edges = shown.map((to) => inMemory(this.#context.unfiltered.association(from, this.#association.type, to)));
+    const edges = shown.map((to) => inMemory(this.#context.unfiltered.association(from, this.#type, to)));
     return edges.filter((edge) => edge !== null);
   }
 
@@ -307,7 +317,8 @@ export class ListField {
   #clientAt(from: EntityId, count: number): MaybePromise<readonly EntityId[]> {
     const context = this.#context;
     const { concerns = null, isKeyed = false } = this.#loop.ofClient ?? {};
-    if (concerns === null || !context.isRecording || !(isKeyed || count <= thresholds.shortList)) return this.#client();
+    if (concerns === null || !context.isRecording || !(isKeyed || count <= wholeLengths.conditions))
+      return this.#client();
     return andThen(context.allows(concerns, from), (yes) => (yes ? this.#client() : nobody));
   }
 
@@ -316,50 +327,52 @@ export class ListField {
     return this.#person ?? andThen(person, (id) => (this.#person = id === null ? nobody : [id]));
   }
 
-  /** At least the entries that meet the conditions, hidden ones too. Null if reading the list itself is less work. */
-  #namedBy(start: Conditions, count: number): readonly EntityId[] | null | undefined {
-    const reader = this.#context.unfiltered;
+  /** The matches among the entries that the conditions name or lead back to. Null if reading the list itself is less work. */
+  #named(from: EntityId, count: number): readonly Association[] | null {
+    const [{ start }, reader] = [this.#loop, this.#context.unfiltered];
+    const key = this.#key?.at(from, this.#parameters);
+    if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
+    if (start === null || !(this.#isWhole || start[0]?.kind === 'ids')) return null;
     const graph = {
       list: (from: EntityId, type: string, length: number) => inMemory(reader.list(from, type, length)),
       cachedCount: ({ from, association }: IndexedList) => reader.cachedCount(from, association),
     };
-    const lengthMax = count > thresholds.shortList ? loopThresholds.named : thresholds.listedPerLookup * count;
-    return reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax);
+    const lengthMax = count > wholeLengths.conditions ? namedMax : thresholds.listedPerLookup * count;
+    const ids = this.#unplanned(() => reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax));
+    return ids ? this.#among(from, ids, start[0]?.kind === 'ids' ? sources.named : sources.backwards) : null;
   }
 
   #among(from: EntityId, ids: readonly EntityId[], detail = sources.named): readonly Association[] {
     this.#context.plans?.current?.noteSource('query', { from: 'memory', detail });
     const edges: Association[] = [];
     for (const to of ids.length > 1 ? new Set(ids) : ids) {
-      const edge = inMemory(this.#context.unfiltered.association(from, this.#association.type, to));
+      const edge = inMemory(this.#context.unfiltered.association(from, this.#type, to));
       if (edge !== null) edges.push(edge);
     }
     return this.#matchingEdges(from, edges.length > 1 ? edges.sort(comparePositions) : edges);
   }
 
-  #atHead(from: EntityId, { length, after, end }: Head, count: number): readonly Association[] | undefined {
-    const matches: Association[] = [];
-    const list = { from, type: this.#association.type, since: end?.time ?? null };
-    for (let [checked, last] = [0, after]; ;) {
-      const first = 2 * (length - matches.length);
-      const { edges, hasNextPage } = inMemory(readPage(this.#context.reader, { ...list, first, after: last }));
-      for (let start = 0; start < edges.length;) {
-        // No entry is checked beyond the last match that is needed, since the answer would depend on it.
-        const some = edges.slice(start, (start += length - matches.length));
-        if (matches.push(...this.#notExcluded(this.#meeting(some, this.#loop.where))) === length) return matches;
-        checked += some.length;
-        if (checked > thresholds.shortList + loopThresholds.sparseness * matches.length && checked < count) return;
-      }
-      if (!hasNextPage) return matches;
-      if (edges.length < first) return undefined;
-      last = edges.at(-1) ?? null;
-    }
+  #atHead(from: EntityId, { length, after, end }: Head, count: number): readonly Association[] | null {
+    const request = { from, type: this.#type, since: end?.time ?? null };
+    const stream = {
+      hasEnded: false,
+      next: (first: number) => {
+        const page = inMemory(readPage(this.#context.unfiltered, { ...request, first, after: fill.last ?? after }));
+        stream.hasEnded = !page.hasNextPage;
+        return new Ready(page.hasNextPage && page.edges.length === 0 ? null : page.edges);
+      },
+    };
+    const matching = (edges: readonly Association[]) => new Ready(this.#matchingEdges(from, edges));
+    const fill: PageFill<Association, never> = new PageFill<Association, never>(
+      stream,
+      matching,
+      Math.max(length, loopLookupsMax.ofList),
+    );
+    return fill.upTo(length, { hasFallback: count > wholeLengths.conditions }).next().value ? fill.found : null;
   }
 
   #matchingEdges(from: EntityId, stored: readonly Association[]): readonly Association[] {
-    return this.#visibleMatches(this.#candidates(stored), (edges) =>
-      this.#graph.visible(from, this.#association.type, edges),
-    );
+    return this.#visibleMatches(this.#candidates(stored), (edges) => this.#graph.visible(from, this.#type, edges));
   }
 
   /**

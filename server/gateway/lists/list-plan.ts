@@ -32,6 +32,11 @@ export interface ListArguments extends ConnectionArguments {
   readonly words?: WordsCondition;
 }
 
+interface PlannedList extends FilteredList {
+  /** Adds what else it can be sorted by. */
+  readonly withOrders?: (own: Filterable['properties']) => Filterable['properties'];
+}
+
 /** A property by which a list is sorted. */
 export interface Column {
   /** The order of its values may change with the schema, so a cursor must name it. */
@@ -79,12 +84,7 @@ const sharedPlans = new WeakMap<FieldNode, SharedPlan>();
 /** A plan is not kept if the JSON of its arguments is longer. */
 const keyLengthMax = 2_000;
 
-export function planList(
-  context: OperationContext,
-  list: FilteredList,
-  args: ListArguments,
-  info: FieldInfo,
-): ListPlan {
+export function planList(context: OperationContext, list: PlannedList, args: ListArguments, info: FieldInfo): ListPlan {
   const key = Object.isFrozen(args) ? keyOfConstant(args) : keyOfArguments(args);
   const [node] = info.fieldNodes;
   const withForm = (formOf: FormOf): ListPlan => {
@@ -92,6 +92,7 @@ export function planList(
     if (
       shared?.key !== key ||
       shared.association !== list.association ||
+      shared.plan.type !== list.type ||
       shared.inForce !== context.inForce ||
       shared.stored !== context.storedSchema() ||
       shared.formOf !== formOf
@@ -122,7 +123,7 @@ const keyOfConstant = oncePer(keyOfArguments);
 function newPlan(
   context: OperationContext,
   asked: Filterable,
-  { type, association }: FilteredList,
+  { type, association, withOrders }: PlannedList,
   args: ListArguments,
   formOf: FormOf,
 ): Omit<SharedPlan, 'paidBytes' | 'key' | 'association'> {
@@ -133,15 +134,16 @@ function newPlan(
   checkIsMe(context.declarations, type, filter);
   const stated = args.words ? [args.words, ...filter] : filter;
   const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...stated] : stated;
+  const sorted = withOrders ? { ...asked, properties: withOrders(asked.properties) } : asked;
   const orders =
-    args.orderBy || args.thenBy ? ordersIn(asked, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];
+    args.orderBy || args.thenBy ? ordersIn(sorted, [args.orderBy ?? {}, ...(args.thenBy ?? [])], formOf) : [];
   const query = { kind: 'indexed', type, within: null, where, order: orders, after: null, length: 0 } as const;
   const plan = {
     type,
     asked,
     where,
     orders,
-    columns: orders.map((order) => columnOf(asked, order, formOf)),
+    columns: orders.map((order) => columnOf(sorted, order, formOf)),
     isGuarded: rightsOf(inForce).guardsOf(query).length > 0,
     isPlain: stated.length === 0 && orders.length === 0,
     isSearch: args.words !== undefined,

@@ -16,10 +16,9 @@ import {
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { declaredEntity, pageLength } from '../resolvers/arguments.ts';
-import { checkIsMe, conditionsForReader } from './caller-in-where.ts';
-import { filterableOf, statedConditions } from './filterable.ts';
+import { conditionsForReader } from './caller-in-where.ts';
 import { available, listOfType } from './filtered-list.ts';
-import type { ListArguments } from './list-plan.ts';
+import { planList, type ListArguments } from './list-plan.ts';
 import type { PagingArguments } from './paging.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
 import type { Page } from './pages.ts';
@@ -43,6 +42,8 @@ interface Sought {
 interface WantedPage extends Sought {
   readonly after: FindPosition | null;
   readonly length: number;
+  /** See `FindQuery`. */
+  readonly takesPartial?: true;
 }
 
 interface FoundPage {
@@ -64,9 +65,8 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
         const sorted = { ...args, orderBy: args.sortBy ?? null, words: { kind: 'words', ...words, isRanked } } as const;
         return listOfType(context, name, sorted, info).asSearch();
       }
-      const asked = filterableOf(context, info, { type, association: null });
-      const sought = { ...words, where: statedConditions(context, asked, args.where ?? {}), asked };
-      checkIsMe(context.declarations, type, sought.where);
+      const { asked, where } = planList(context, { type, association: null }, { where: args.where ?? null }, info);
+      const sought = { ...words, where, asked };
       const first = pageLength(args.first);
       const after = args.after ?? null;
       const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);
@@ -161,34 +161,22 @@ function countOf(context: OperationContext, sought: Sought): MaybePromise<number
 }
 
 /** The next entities with these words. Matches with a typing error are looked up only if the exact matches do not fill the page. */
-function findPage(context: OperationContext, wanted: WantedPage): MaybePromise<FoundPage> {
+export function findPage(context: OperationContext, wanted: WantedPage): MaybePromise<FoundPage> {
   const { after, length } = wanted;
   if (after?.stage === 'near') return find(context, wanted, true);
   return andThen(find(context, wanted, false), (exact) => {
     const missing = length - exact.places.length;
     // There may be more exact matches. The next page finds them only if this page does not end with typing errors.
     if (missing === 0 || (exact.isPartial && exact.places.length > 0)) return exact;
-    const isAlone = exact.places.length === 0;
-    return andThen(findNear(context, { ...wanted, after: null, length: missing }, { isAlone }), (near) => ({
+    const read = () => find(context, { ...wanted, after: null, length: missing }, true);
+    return andThen(exact.places.length === 0 ? read() : orPartial(read), (near) => ({
       places: [...exact.places, ...near.places],
       isPartial: exact.isPartial || near.isPartial,
     }));
   });
 }
 
-/**
- * Matches with a typing error, for the rest of a page. If the client may read none of the many that were checked, the page is partial.
- * `isAlone`: the page has no other matches; then it fails with LIMIT_EXCEEDED.
- */
-export function findNear(
-  context: OperationContext,
-  wanted: WantedPage,
-  { isAlone }: { readonly isAlone: boolean },
-): MaybePromise<FoundPage> {
-  const near = (): MaybePromise<FoundPage> => find(context, wanted, true);
-  return isAlone ? near() : orPartial(near);
-}
-
+/** For the rest of a page that has some matches. If the client may read none of the many that were checked, the page is partial. */
 function orPartial(read: () => MaybePromise<FoundPage>): MaybePromise<FoundPage> {
   return orElse(read, (error) => {
     if (error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') return { places: [], isPartial: true };
@@ -198,8 +186,9 @@ function orPartial(read: () => MaybePromise<FoundPage>): MaybePromise<FoundPage>
 
 /** `isNear`: finds only entities that have one of the words with a typing error; otherwise only exact matches. */
 function find(context: OperationContext, wanted: WantedPage, isNear: boolean): MaybePromise<FoundPage> {
-  const { after, length } = wanted;
-  return andThen(askIndex(context, wanted, { kind: 'find', isNear, after, length }), (result) =>
+  const { after, length, takesPartial } = wanted;
+  const asked = { kind: 'find', isNear, after, length, ...(takesPartial && { takesPartial }) } as const;
+  return andThen(askIndex(context, wanted, asked), (result) =>
     result.kind === 'found' ? result : { places: [], isPartial: false },
   );
 }

@@ -9,7 +9,7 @@ export function oncePerRun<Key, Value, Detail = void>(
   prepare: (key: Key, context: OperationContext, detail: Detail) => Value,
 ): (key: Key, context: OperationContext, detail: Detail) => Value {
   return (key, context, detail) => {
-    const { prepared } = context.unfiltered;
+    const { prepared } = context.run;
     let values = prepared.get(prepare);
     if (values === undefined) prepared.set(prepare, (values = new Map()));
     // Only this function adds values under `prepare`.

@@ -169,6 +169,11 @@ export class OperationContext {
     return this.#options.reader;
   }
 
+  /** The parts of that reader which tell nothing of the graph. */
+  get run(): Pick<Reader, 'memory' | 'prepared'> {
+    return this.#options.reader;
+  }
+
   /** See `IdsCache`. */
   sharedIds(key: IdsKey, read: () => EntryIds): EntryIds {
     return this.#options.idsCache?.idsOf(key, read) ?? read();

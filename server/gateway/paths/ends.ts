@@ -3,7 +3,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { widthMax, type ThroughField } from '#server/graph/through-fields.ts';
-import { growth } from '../context/edges-after.ts';
+import { growth } from '#server/graph/lists/page-fill.ts';
 import { quickItems } from '../context/long-work.ts';
 import { allOf, andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
@@ -56,12 +56,12 @@ export class Ends {
   readonly admits = ({ path, to }: Entry): MaybePromise<boolean> =>
     this.reader.conditions.admits(this.field.paths[path]?.steps.at(-1), to);
 
-  /** The conditions of the last lists, as `SeenConditions` gives them. Null: they differ from list to list. */
-  conditions(): MaybePromise<Conditions | null> {
+  /** The conditions of the last lists, with the client as a parameter. Null: they differ from list to list. */
+  conditions(): Conditions | null {
     const first = this.lists[0]?.step;
     if (first === undefined || !this.field.checksEnds) return [];
     const isSame = this.lists.every(({ step }) => step.type === first.type && step.text === first.text);
-    return isSame ? this.reader.conditions.where(first) : null;
+    return isSame ? this.reader.conditions.searched(first.where) : null;
   }
 
   /** Each list once. */

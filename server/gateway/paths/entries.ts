@@ -1,10 +1,10 @@
 /** What the last step of a path leads to, and the order of such entries. */
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import type { Stream } from '#server/graph/lists/page-fill.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { firstSorted } from '#server/graph/query/first-sorted.ts';
 import type { Steps } from '../context/long-work.ts';
-import type { Waiting } from '../context/maybe-promise.ts';
 
 /** The association of a last step. The path `self` has none: its type is empty. */
 export type Position = Pick<Association, 'time' | 'to' | 'from' | 'type'>;
@@ -24,20 +24,14 @@ type Mutable<Value> = { -readonly [Name in keyof Value]: Value[Name] };
 
 /** An entry belongs to the stream that has made it, and the streams behind that one complete it. */
 export interface Entry extends Mutable<Sorted<Position>>, Mutable<Ways> {
-  /** It has failed a condition. It is passed on all the same, since a page that gives up goes on from there. */
+  /** It has failed a condition of its stream. It is passed on all the same, since a page that gives up goes on from there. */
   isOut: boolean;
   /** False if further ways may lead to its end, through a part of a list that was not read. */
   hasAllWays: boolean;
 }
 
-/**
- * Entries in their order, a portion at a time. A stream is opened at a position, and reads only what the portions need.
- * It never returns an entry that the client may not read.
- */
-export interface Stream {
-  /** About `count` entries, or fewer, even none. Null: there are no more. */
-  next(count: number): Waiting<readonly Entry[] | null>;
-}
+/** It is opened at a position, and never returns an entry that the client may not read, since any entry can become a cursor. */
+export type EntryStream = Stream<Entry, Promise<unknown>>;
 
 /** The part of a list that is asked for, in the order of time. */
 export interface Range {

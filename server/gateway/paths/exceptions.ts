@@ -15,19 +15,12 @@ import type {
   ThroughStep,
 } from '#server/graph/through-fields.ts';
 import { quickItems } from '../context/long-work.ts';
-import {
-  allOf,
-  andThen,
-  isPromise,
-  perform,
-  waitFor,
-  type MaybePromise,
-  type Waiting,
-} from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, perform, waitFor } from '../context/maybe-promise.ts';
+import type { MaybePromise, Waiting } from '../context/maybe-promise.ts';
 import { Ancestry } from './ancestry.ts';
 import type { Position } from './entries.ts';
 import { edgesPerLookup, headLength, type PathReader } from './path-reader.ts';
-import { keptOf, type Lists } from './reached.ts';
+import { withOnly, type Lists, type Reached } from './reached.ts';
 
 /** The entities that the first `length` steps lead to. Null: they are more than about `most`. */
 export type Reach = (
@@ -43,7 +36,6 @@ const collectedMax = bound(2_000, { small: 2 });
 const tracedMax = 500_000;
 
 export class Exceptions {
-  readonly #reader: PathReader;
   readonly #paths: readonly PathEnds[];
 
   /** Null if the exceptions of the field remove nothing. */
@@ -55,17 +47,11 @@ export class Exceptions {
   ): MaybePromise<Exceptions | null> {
     const all = except.map(({ steps }) => new PathEnds(reader, reach, start, steps));
     return andThen(allOf(all.map((each) => each.isEmpty())), (areEmpty) =>
-      areEmpty.includes(false)
-        ? new Exceptions(
-            reader,
-            all.filter((_, nth) => !areEmpty[nth]),
-          )
-        : null,
+      areEmpty.includes(false) ? new Exceptions(all.filter((_, nth) => !areEmpty[nth])) : null,
     );
   }
 
-  private constructor(reader: PathReader, paths: readonly PathEnds[]) {
-    this.#reader = reader;
+  private constructor(paths: readonly PathEnds[]) {
     this.#paths = paths;
   }
 
@@ -73,28 +59,32 @@ export class Exceptions {
   keeps(id: EntityId, by?: Position, first = 0): MaybePromise<boolean> {
     for (let nth = first, path = this.#paths[nth]; path !== undefined; path = this.#paths[++nth]) {
       const isEnd = path.has(id, by);
-      if (isPromise(isEnd)) return andThen(isEnd, (yes) => !yes && this.keeps(id, by, nth + 1));
+      if (isPromise(isEnd)) return this.#keepsUnless(isEnd, id, by, nth + 1);
       if (isEnd) return false;
     }
     return true;
   }
 
+  /** Apart from `keeps`, where its closure would take memory for each entry. */
+  #keepsUnless(isEnd: Promise<boolean>, id: EntityId, by: Position | undefined, next: number): MaybePromise<boolean> {
+    return andThen(isEnd, (yes) => !yes && this.keeps(id, by, next));
+  }
+
+  keptOf(reached: Reached): MaybePromise<Reached> {
+    return this.#without(reached, this.#paths, 0);
+  }
+
   /** Leaves out the lists whose entries would all be removed, so that they are not read. */
   withoutLists(lists: Lists): MaybePromise<Lists> {
     const paths = this.#paths.filter((path) => path.endsWithAllOf(lists.step));
-    if (paths.length === 0) return lists;
-    const without = (owners: MaybePromise<Lists['owners']>, path: PathEnds) =>
-      andThen(owners, (all) =>
-        andThen(
-          this.#reader.work.map(all.ids, (id) => path.hasOwner(id), quickItems),
-          (areOut) =>
-            keptOf(
-              all,
-              areOut.map((isOut) => !isOut),
-            ),
-        ),
-      );
-    return andThen(paths.reduce(without, lists.owners), (owners) => ({ ...lists, owners }));
+    return andThen(this.#without(lists.owners, paths, 1), (owners) => ({ ...lists, owners }));
+  }
+
+  /** Leaves out what the paths reach without their last `spared` steps. */
+  #without(reached: Reached, paths: readonly PathEnds[], spared: number): MaybePromise<Reached> {
+    const without = (ids: MaybePromise<readonly EntityId[]>, path: PathEnds) =>
+      andThen(ids, (all) => path.notReached(all, spared));
+    return andThen(paths.reduce(without, reached.ids), (ids) => withOnly(reached, ids));
   }
 }
 
@@ -142,9 +132,14 @@ class PathEnds {
     );
   }
 
-  /** Whether its last step follows the list of this entity. */
-  hasOwner(id: EntityId): MaybePromise<boolean> {
-    return this.#has(this.#steps.length - 1, id);
+  /** The entities that it does not reach without its last `spared` steps. */
+  notReached(ids: readonly EntityId[], spared: number): MaybePromise<readonly EntityId[]> {
+    const length = this.#steps.length - spared;
+    return andThen(this.#backs[length - 1] === null ? this.#setOf(length) : null, (ends) =>
+      ends === null
+        ? this.#reader.work.filter(ids, (id) => andThen(this.#has(length, id), isFalse))
+        : ids.filter((id) => !ends.has(id)),
+    );
   }
 
   #has(length: number, id: EntityId, by?: Position): MaybePromise<boolean> {
@@ -257,4 +252,8 @@ class PathEnds {
   *#some<Item>(items: readonly Item[], holds: (item: Item) => MaybePromise<boolean>): Waiting<boolean> {
     return (yield* waitFor(this.#reader.work.map(items, holds, quickItems))).includes(true);
   }
+}
+
+function isFalse(value: boolean): boolean {
+  return !value;
 }

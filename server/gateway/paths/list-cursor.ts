@@ -3,8 +3,9 @@ import { bound } from '#server/graph/bound.ts';
 import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { growth, prefixLengthMax } from '../context/edges-after.ts';
-import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { growth } from '#server/graph/lists/page-fill.ts';
+import { prefixLengthMax } from '../context/edges-after.ts';
+import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { readPage, readPageBackwards, type Page } from '../lists/pages.ts';
 import { newEntry, type Entry, type Range } from './entries.ts';
 import type { PathReader } from './path-reader.ts';
@@ -51,6 +52,8 @@ export class ListCursor {
     this.#merged = merged;
     this.#lists = lists;
     this.#nth = nth;
+    // Its owner's rule need not be decided again.
+    if (lists.ownersBy !== null) merged.reader.context.noteVisibleEnds([this.from], lists.ownersBy);
   }
 
   get isKnown(): boolean {
@@ -98,18 +101,18 @@ export class ListCursor {
   readMore(needed: number): MaybePromise<boolean> {
     const ends = this.#ahead ?? this.#read(needed);
     this.#ahead = null;
-    return andThen(ends, (more) => {
-      const [{ sign }, last] = [this.#merged.range, this.#last];
-      const isNew = (to: EntityId, nth: number): boolean =>
-        last === undefined || sign * ((more.times[nth] ?? 0) - last.time || to - last.to) < 0;
-      // A prefix repeats what was read before.
-      const at = more.ids.findIndex(isNew);
-      // Later commits have removed all edges of a page, so nothing shows where the list goes on.
-      const isLost = more.ids.length === 0 && !more.complete;
-      this.#ends = isLost ? { ...more, complete: true } : more;
-      this.#moveTo(at < 0 ? more.ids.length : at);
-      return !isLost;
-    });
+    return isPromise(ends) ? andThen(ends, this.#goOnWith.bind(this)) : this.#goOnWith(ends);
+  }
+
+  #goOnWith(more: ListEnds): boolean {
+    const last = this.#last;
+    // A prefix repeats what was read before.
+    const at = last === undefined ? 0 : countUpTo(more, last, this.#merged.range.sign);
+    // Later commits have removed all edges of a page, so nothing shows where the list goes on.
+    const isLost = more.ids.length === 0 && !more.complete;
+    this.#ends = isLost ? { ...more, complete: true } : this.#merged.reader.charged(more);
+    this.#moveTo(at);
+    return !isLost;
   }
 
   /** The same in advance, so that the cache misses of several lists are one fill. */
@@ -119,7 +122,8 @@ export class ListCursor {
 
   /** The last edge that was read. */
   get #last(): ListPosition | undefined {
-    const [to, time] = [this.#ends.ids.at(-1), this.#ends.times.at(-1)];
+    const to = this.#ends.ids.at(-1);
+    const time = this.#ends.times.at(-1);
     return to === undefined || time === undefined ? undefined : { time, to };
   }
 
@@ -134,24 +138,34 @@ export class ListCursor {
 
   #read(needed: number): MaybePromise<ListEnds> {
     const { after, hidden, listCount, range, reader } = this.#merged;
-    const [{ from }, { type }, last, before] = [this, this.#lists.step, this.#last, this.#length];
+    const from = this.from;
+    const { type } = this.#lists.step;
+    const last = this.#last;
+    const before = this.#length;
     const share = Math.min(
       Math.max(Math.ceil(needed / listCount), growth),
       range.since === null ? Infinity : recentEdges,
     );
     const length = (this.#length =
       before === 0 ? share : Math.min(growth * before, before + Math.max(needed, before >> 1)));
-    const request = { from, type, first: Math.min(length, prefixLengthMax / 4), after: last ?? after ?? null };
-    const ends =
-      range.sign < 0
-        ? andThen(readPageBackwards(reader.visible, { ...request, since: range.since }), endsOfPage)
-        : last !== undefined && (hidden.get(from) ?? 0) >= hiddenMax
-          ? andThen(readPage(reader.visible, request), endsOfPage)
-          : after === undefined && length <= prefixLengthMax
-            ? reader.unfiltered.ends(from, type, Math.max(length, this.#ends.ids.length + 1))
-            : reader.unfiltered.ends(from, type, request.first, last ?? after);
-    return andThen(ends, (read) => reader.charged(read));
+    const first = Math.min(length, prefixLengthMax / 4);
+    const start = last ?? after;
+    if (range.sign < 0) {
+      const request = { from, type, first, after: start ?? null, since: range.since };
+      return andThen(readPageBackwards(reader.visible, request), endsOfPage);
+    }
+    if (last !== undefined && (hidden.get(from) ?? 0) >= hiddenMax)
+      return andThen(readPage(reader.visible, { from, type, first, after: last }), endsOfPage);
+    return after === undefined && length <= prefixLengthMax
+      ? reader.unfiltered.ends(from, type, Math.max(length, this.#ends.ids.length + 1))
+      : reader.unfiltered.ends(from, type, first, start);
   }
+}
+
+/** The number of edges up to and with this position. */
+function countUpTo({ ids, times }: ListEnds, last: ListPosition, sign: number): number {
+  const at = ids.findIndex((to, nth) => sign * ((times[nth] ?? 0) - last.time || to - last.to) < 0);
+  return at < 0 ? ids.length : at;
 }
 
 function endsOfPage({ edges, hasNextPage }: Page<Association>): ListEnds {

@@ -4,24 +4,32 @@
  */
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { quickItems } from '../context/long-work.ts';
-import { allOf, isPromise, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { Ends } from './ends.ts';
-import { entryOf, firstOf, isInTime, type Entry, type Range, type Stream } from './entries.ts';
+import { entryOf, firstOf, isInTime, type Entry, type Range } from './entries.ts';
 import { ListCursor, type Merged } from './list-cursor.ts';
 
 type Place = Readonly<Record<'time' | 'to', number>>;
 
 /** A merge may pause after this many steps. */
 const stepsPerPause = 512;
+/** The head of an empty list. No time is older. */
+const noHead = -Number.MAX_VALUE;
 
 /** Entries with the same time and end come in one portion, in any order. */
-export class Merge implements Stream {
+export class Merge {
+  hasEnded = false;
   readonly #ends: Ends;
   readonly #merged: Merged & { readonly hidden: Map<EntityId, number> };
   readonly #onCut: () => void;
   /** The entries that no list holds, the next one last. */
   readonly #entries: Entry[];
-  #heap: ListCursor[] | null = null;
+  readonly #heap: ListCursor[] = [];
+  /** The time of each list's first entry. It is infinite if it is not known. */
+  #heads: Float64Array | null = null;
+  /** The lists whose heads are older are not in the heap yet. Most of them never reach the page. */
+  #openedFrom = Number.NaN;
+  #opened = 0;
 
   constructor(ends: Ends, range: Range, onCut: () => void) {
     const { sign, start, until } = range;
@@ -38,14 +46,19 @@ export class Merge implements Stream {
       .sort((left, right) => this.#compare(right, left));
   }
 
-  *next(count: number): Waiting<readonly Entry[] | null> {
+  *next(count: number): Waiting<readonly Entry[]> {
     const { reader, hidden } = this.#merged;
-    const heap = (this.#heap ??= yield* this.#open(count));
+    const [heap, heads] = [this.#heap, (this.#heads ??= yield* this.#readHeads(count))];
     const due: Entry[] = [];
     for (let steps = 1; ; steps++) {
-      const [top, entry, last] = [heap[0], this.#entries.at(-1), due.at(-1)];
+      while (this.#opened < heads.length && !((heap[0]?.time ?? Number.NaN) >= this.#openedFrom))
+        this.#open(heads, count);
+      const top = heap[0];
+      const entry = this.#entries.at(-1);
+      const last = due.at(-1);
       const next = top === undefined || (entry !== undefined && this.#compare(entry, top) < 0) ? entry : top;
-      if (next === undefined || this.#isBeyond(next)) break;
+      this.hasEnded = next === undefined || this.#isBeyond(next);
+      if (next === undefined || this.hasEnded) break;
       if (due.length >= count && (next.time !== last?.time || next.to !== last.to)) break;
       if (next !== top || top.isKnown) {
         const taken = next === top ? top.take() : this.#entries.pop();
@@ -58,30 +71,45 @@ export class Merge implements Stream {
       if (next === top) this.#settleTop(heap);
       if (steps % stepsPerPause === 0) yield* waitFor(reader.work.step(() => null));
     }
-    if (due.length === 0) return null;
     const seen = yield* waitFor(reader.seen(due));
     if (seen !== due)
       for (const { from } of new Set(due).difference(new Set(seen))) hidden.set(from, (hidden.get(from) ?? 0) + 1);
     return seen;
   }
 
-  *#open(count: number): Waiting<ListCursor[]> {
-    const merged = this.#merged;
-    const { after, range, reader } = merged;
+  *#readHeads(count: number): Waiting<Float64Array> {
+    const { after, range, reader } = this.#merged;
     const { lists, listCount } = this.#ends;
+    const heads = new Float64Array(listCount).fill(range.sign * Infinity);
     // A few lists are all read, whatever their heads are.
-    const hasHeads = range.sign > 0 && listCount > count;
-    const headsOf = ({ owners, step }: Ends['lists'][number]) =>
-      reader.work.map(owners.ids, (from) => reader.unfiltered.newest(from, step.type, 'time', after), quickItems);
-    const heads = hasHeads ? yield* waitFor(allOf(lists.map(headsOf))) : null;
-    const heap: ListCursor[] = [];
-    for (const [index, each] of lists.entries())
-      for (let nth = 0; nth < each.owners.ids.length; nth++) {
-        const time = heads === null ? range.sign * Infinity : (heads[index]?.[nth] ?? null);
-        if (time !== null) heap.push(new ListCursor(merged, each, nth, time));
+    if (range.sign < 0 || listCount <= count) return heads;
+    const loading: MaybePromise<unknown>[] = [];
+    let at = 0;
+    for (const { owners, step } of lists)
+      for (let nth = 0, from = owners.ids[0]; from !== undefined; from = owners.ids[++nth]) {
+        const time = reader.unfiltered.newest(from, step.type, 'time', after);
+        if (isPromise(time)) loading.push(andThen(time, setHead.bind(null, heads, at++)));
+        else setHead(heads, at++, time);
+        if (at % stepsPerPause === 0) yield* waitFor(reader.work.step(() => null));
       }
+    yield* waitFor(allOf(loading));
+    return heads;
+  }
+
+  /** Puts the lists with the next newest heads into the heap: as many as it had before, and `count` more. */
+  #open(heads: Float64Array, count: number): void {
+    const [heap, newest] = [this.#heap, this.#openedFrom];
+    const oldest = heads.toSorted()[heads.length - 2 * this.#opened - count] ?? -Infinity;
+    let at = 0;
+    for (const lists of this.#ends.lists)
+      for (let nth = 0; nth < lists.owners.ids.length; nth++) {
+        const time = heads[at++] ?? -Infinity;
+        if (time < oldest || time >= newest) continue;
+        this.#opened += 1;
+        if (time !== noHead) heap.push(new ListCursor(this.#merged, lists, nth, time));
+      }
+    this.#openedFrom = oldest;
     for (let parent = (heap.length >> 1) - 1; parent >= 0; parent--) this.#sink(heap, parent);
-    return heap;
   }
 
   #read(top: ListCursor, heap: readonly ListCursor[], needed: number): MaybePromise<boolean | void> {
@@ -91,7 +119,7 @@ export class Merge implements Stream {
 
   /** One list has missed the cache. The others that may reach into the page are loaded in the same fill. */
   *#readWithOthers(top: ListCursor, reading: Promise<boolean | void>, needed: number): Waiting<void> {
-    const [heap, { work }] = [this.#heap ?? [], this.#merged.reader];
+    const [heap, { work }] = [this.#heap, this.#merged.reader];
     const unread = heap.filter(({ time }) => !Number.isFinite(time));
     const isFirst = (left: Place, right: Place): number => this.#compare(left, right);
     const likely =
@@ -139,4 +167,8 @@ export class Merge implements Stream {
     const { range } = this.#merged;
     return isInTime(entry, range) && (range.start === null || range.sign * this.#ends.compare(entry, range.start) > 0);
   }
+}
+
+function setHead(heads: Float64Array, at: number, time: number | null): void {
+  heads[at] = time ?? noHead;
 }

@@ -11,7 +11,10 @@ const served = pathSchema({
     narrow: [Post!]! @through(paths: "following.posts", width: 2)
     both: [Post!]! @through(paths: ["posts", "boosts"], width: 2)
     own: [Post!]! @through(paths: "posts")
-    ranked: [Post!]! @through(paths: "posts(rank: 1)")
+    "No query has the entries of a field with repeats."
+    each: [Post!]! @through(paths: "posts", repeats: true)
+    ranked: [Post!]! @through(paths: "posts(rank: 1)", repeats: true)
+    queried: [Post!]! @through(paths: "posts(rank: 1)")
     unranked: [Post!]! @through(paths: "posts(rank: null)")
     fresh: [Post!]! @through(paths: "posts", except: "boosts")
     unmuted: [Post!]! @through(paths: "boosts", except: "muted.posts")
@@ -102,16 +105,17 @@ test('a count with `since` loads hardly more of a list than its recent entries',
 
 test('a page checks 10,000 entries, and the next one goes on from there', async () => {
   const graph = await graphWith(10_001, (post, index) => [['ada', 'wrote', post, index]]);
-  const ask = (more: string) =>
+  const ask = (more: string, field = 'each') =>
     listOf(
       graph,
-      `own(where: { rank: { eq: 1 } } ${more}) { totalCount nodes { name } pageInfo { hasNextPage endCursor } }`,
+      `${field}(where: { rank: { eq: 1 } } ${more}) { totalCount nodes { name } pageInfo { hasNextPage endCursor } }`,
     );
   const whole = { nodes: nodes('p0'), pageInfo: { hasNextPage: false } };
   expect(await ask(`until: ${timeText(10_000)}`)).toMatchObject({ ...whole, totalCount: 1 });
   const short = await ask('');
   expect(short).toMatchObject({ totalCount: null, nodes: [], pageInfo: { hasNextPage: true } });
   expect(await ask(`after: ${JSON.stringify(at(short, 'pageInfo', 'endCursor'))}`)).toMatchObject(whole);
+  expect(await ask('', 'own')).toMatchObject({ ...whole, totalCount: 1 });
 });
 
 test.each([
@@ -121,14 +125,15 @@ test.each([
   'a page with $page checks 10,000 entries against the condition of a last step',
   async ({ time, page, more, cursor }) => {
     const graph = await graphWith(10_002, (post, index) => [['ada', 'wrote', post, time(index)]]);
-    const ask = (from: Data) =>
+    const ask = (from: Data, field = 'ranked') =>
       listOf(
         graph,
-        `ranked(${page}: ${JSON.stringify(from)}) { nodes { name } pageInfo { more: ${more} cursor: ${cursor} } }`,
+        `${field}(${page}: ${JSON.stringify(from)}) { nodes { name } pageInfo { more: ${more} cursor: ${cursor} } }`,
       );
     const short = await ask(null);
     expect(short).toMatchObject({ nodes: [], pageInfo: { more: true } });
     expect(await ask(at(short, 'pageInfo', 'cursor'))).toMatchObject({ nodes: nodes('p0'), pageInfo: { more: false } });
+    expect(await ask(null, 'queried')).toMatchObject({ nodes: nodes('p0'), pageInfo: { more: false } });
     expect(await listOf(graph, 'unranked { totalCount }')).toEqual({ totalCount: null });
   },
 );

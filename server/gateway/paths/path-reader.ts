@@ -4,7 +4,7 @@ import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
-import { growth } from '../context/edges-after.ts';
+import { growth } from '#server/graph/lists/page-fill.ts';
 import type { LongWork } from '../context/long-work.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';

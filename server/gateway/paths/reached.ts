@@ -1,5 +1,5 @@
 /** The entities that some steps lead to, as columns. Most of them never reach a page, so they get no objects. */
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
 import { pathCountMax, type Ways } from './entries.ts';
 
@@ -16,6 +16,8 @@ export interface Reached {
 /** The lists of one step: one for each owner. */
 export interface Lists {
   readonly owners: Reached;
+  /** The owners are visible ends of such associations. Null: not all of one type, or that is noted already. */
+  readonly ownersBy: AssociationType | null;
   readonly step: AssociationStep;
   /** The index of the path in its field. */
   readonly path: number;
@@ -32,12 +34,12 @@ export function waysOfList({ owners, path }: Lists, nth: number): Ways {
   return { path, pathCount: valueAt(owners.counts, nth), distance: valueAt(owners.distances, nth) + 1 };
 }
 
-/** Returns the same object if all are kept. */
-export function keptOf(reached: Reached, areKept: readonly boolean[]): Reached {
-  if (!areKept.includes(false)) return reached;
-  const isKept = (_: unknown, nth: number): boolean => areKept[nth] === true;
-  const kept = (column: Column): Column => (typeof column === 'number' ? column : column.filter(isKept));
-  return { ids: reached.ids.filter(isKept), counts: kept(reached.counts), distances: kept(reached.distances) };
+/** `ids` are in their former order. It returns the same object if they are all. */
+export function withOnly(reached: Reached, ids: readonly EntityId[]): Reached {
+  if (ids.length === reached.ids.length) return reached;
+  const kept = (column: Column, next = 0): Column =>
+    typeof column === 'number' ? column : column.filter((_, nth) => reached.ids[nth] === ids[next] && ++next > 0);
+  return { ids, counts: kept(reached.counts), distances: kept(reached.distances) };
 }
 
 /** Joins the entities of several lists. A single list is not copied. */

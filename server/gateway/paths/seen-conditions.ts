@@ -10,7 +10,7 @@ import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
 import type { ThroughStep } from '#server/graph/through-fields.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
-import { checkIsMe, conditionsForReader } from '../lists/caller-in-where.ts';
+import { conditionsForReader } from '../lists/caller-in-where.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { ScannedReader } from '../rules/scanned-reader.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
@@ -33,20 +33,12 @@ export class SeenConditions {
 
   /** The conditions may have the client as a parameter. */
   constructor(context: OperationContext, asked: Asked) {
-    checkIsMe(context.declarations, asked.type, asked.where);
     this.#context = context;
     this.#asked = asked;
     this.#exclusion = exclusionIn(asked.where);
   }
 
-  /**
-   * The conditions as they must be decided on the whole graph, without parameters. They do not check that the client may read
-   * the entity and its values.
-   */
-  where(): MaybePromise<Conditions> {
-    return this.#asSeen(this.#asked.where);
-  }
-
+  /** The conditions as they must be decided on the whole graph, without parameters. */
   #asSeen(where: Conditions): MaybePromise<Conditions> {
     const known = where.length === 0 ? where : this.#seen.get(where);
     if (known !== undefined) return known;
@@ -109,11 +101,6 @@ export class StepConditions {
     this.#context = context;
   }
 
-  /** See `SeenConditions`. */
-  where(step: ThroughStep): MaybePromise<Conditions> {
-    return this.#of(step).seen.where();
-  }
-
   /** Whether the step leads on to this entity. */
   admits(step: ThroughStep | undefined, id: EntityId): MaybePromise<boolean> {
     if (step === undefined || step.where.length === 0) return true;
@@ -126,13 +113,13 @@ export class StepConditions {
   #of(step: ThroughStep) {
     return this.#steps.getOrInsertComputed(step, () => {
       const { toType: type, where } = step;
-      const seen = new SeenConditions(this.#context, { type, where: this.#searched(where), order: [] });
+      const seen = new SeenConditions(this.#context, { type, where: this.searched(where), order: [] });
       return { seen, decided: new Map() };
     });
   }
 
   /** Says for each association how it can be searched now. The client stays a parameter. */
-  #searched(where: Conditions): Conditions {
+  searched(where: Conditions): Conditions {
     const context = this.#context;
     const isPaired = (type: string): boolean => context.isPaired(type);
     return conditionsFor(context.declarations, where, { subject: clientParameter, callers: noCallers, isPaired });

@@ -1,29 +1,27 @@
 /** The connection of a field with `@through`: its arguments, cursors, pages and count. */
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { PageFill } from '#server/graph/lists/page-fill.ts';
+import { planOf, wholeLengths, type ListSource } from '#server/graph/lists/plan.ts';
 import { noProperties } from '#server/graph/payload/large-properties.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { sortForm } from '#server/graph/query/property-indexes.ts';
-import { ordersIn } from '#server/graph/query/where.ts';
 import { toSchemaNames } from '#server/graph/schema-names.ts';
 import type { ThroughField } from '#server/graph/through-fields.ts';
-import { growth } from '../context/edges-after.ts';
+import { quickItems } from '../context/long-work.ts';
 import { andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { edgeResolvers, readableOfEdge, type ConnectionArguments, type Edge } from '../lists/connections.ts';
-import { filterableOf, statedConditions, type SchemaOfList } from '../lists/filterable.ts';
-import type { ListArguments } from '../lists/list-plan.ts';
+import { planList, type ListArguments } from '../lists/list-plan.ts';
 import type { Page } from '../lists/pages.ts';
 import type { TwoWayList } from '../lists/paging.ts';
-import type { FieldResolvers } from '../resolvers/resolver.ts';
-import type { Ends } from './ends.ts';
-import type { Entry, Position, Sorted, Stream, Ways } from './entries.ts';
-import { Condition, inOrderOfTime } from './filters.ts';
-import { IndexedEntries } from './indexed-entries.ts';
+import type { FieldInfo, FieldResolvers } from '../resolvers/resolver.ts';
+import { Distinct } from './distinct.ts';
+import type { Entry, EntryStream, Position, Sorted, Ways } from './entries.ts';
 import { EntryOrder, withEdgeOrders } from './order.ts';
 import { PathReader } from './path-reader.ts';
+import { QueriedEntries, queriesOf, type Queries } from './queried-entries.ts';
 import { SeenConditions } from './seen-conditions.ts';
-import { allNamed, allSorted, EntriesOfType, SortedEntries, type Asked } from './sorted-entries.ts';
+import { allNamed, allSorted, namingCondition, SortedEntries, type Asked } from './sorted-entries.ts';
 import { Walk } from './walk.ts';
 
 /** How many entries are checked against `except`, `where` and the conditions of last steps, for one page or count. */
@@ -51,18 +49,19 @@ export const throughEdgeResolvers: FieldResolvers = {
   distance: (edge: ThroughEdge) => andThen(edge.ways(), ({ distance }) => distance),
 };
 
-/** How far the entries of a stream have been checked. */
+/** The search for the entries of a list, in one direction. */
 interface Search {
   readonly asked: Asked;
-  readonly stream: Stream;
-  /** Whether indexes may take over from the stream. */
-  readonly isMerged: boolean;
-  readonly found: readonly Entry[];
-  /** The last entry that was checked. */
-  readonly last: Entry | null;
-  /** How many more may be checked. Negative: `checkedMax` has ended the search. */
-  readonly left: number;
+  readonly start: Sorted<Position> | null;
+  readonly fill: PageFill<Entry, Promise<unknown>>;
+  /** The sources of the plan that have not been tried. */
+  readonly sources: ListSource[];
+  /** Undefined: they have not been looked for. */
+  readonly queries: Queries | null | undefined;
 }
+
+/** A search begins with it, and so takes its first source as it takes a fallback. */
+const noStream: EntryStream = { hasEnded: false, next: () => waitFor(null) };
 
 const ordersOfTime = { once: new EntryOrder([], false), repeated: new EntryOrder([], true) };
 
@@ -120,16 +119,14 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     context: OperationContext,
     { field, start }: { readonly field: ThroughField; readonly start: Entity },
     args: ListArguments,
-    schema: SchemaOfList,
+    info: FieldInfo,
   ) {
     this.#args = args;
     this.#order = ordersOfTime[field.repeats ? 'repeated' : 'once'];
     if (args.where || args.orderBy || args.thenBy) {
-      const type = field.itemType;
-      const asked = filterableOf(context, schema, { type, association: null });
-      const properties = withEdgeOrders(asked.properties);
-      const order = ordersIn({ ...asked, properties }, [args.orderBy ?? {}, ...(args.thenBy ?? [])], sortForm);
-      const where = (this.#where = statedConditions(context, asked, args.where ?? {}));
+      const list = { type: field.itemType, association: null, withOrders: withEdgeOrders };
+      const { type, where, orders: order } = planList(context, list, args, info);
+      this.#where = where;
       this.#order = new EntryOrder(order, field.repeats);
       if (where.length > 0 || this.#order.isByEntity) this.#seen = new SeenConditions(context, { type, where, order });
     }
@@ -151,13 +148,13 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
 
   *#count(): Waiting<number | null> {
     for (let wanted = countedAtOnce + 1; ; wanted += countedAtOnce) {
-      const { asked, found, left } = yield* this.#findFromStart(wanted);
-      if (found.length < wanted && left >= 0) return found.length;
+      const { asked, fill } = yield* this.#findFromStart(wanted);
+      if (fill.head.complete) return fill.found.length;
       const { ends, walk } = asked;
       // Beyond the bound of a repeated step, a count would tell of a part only.
       if (walk.isCut && ends.lists.some(({ step }) => step.isRepeated)) return null;
       const sum = wanted > countedAtOnce + 1 ? null : yield* waitFor(this.#sumOfCounts(asked));
-      if (sum !== null || left < 0 || ends.reader.unfiltered.lookups > countLookupsMax) return sum;
+      if (sum !== null || fill.found.length < wanted || ends.reader.unfiltered.lookups > countLookupsMax) return sum;
     }
   }
 
@@ -191,8 +188,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   }
 
   #page(first: number, search: Waiting<Search>, hasPreviousPage: boolean): MaybePromise<Page<ThroughEdge>> {
-    return andThen(perform(search), ({ asked, found, last, left }) => {
-      const [stoppedAt, isFull] = [left < 0 ? last : null, found.length > first];
+    return andThen(perform(search), ({ asked, fill: { found, head, last } }) => {
+      const [stoppedAt, isFull] = [head.complete ? null : last, found.length > first];
       return {
         edges: found.slice(0, first).map((entry) => new EntryEdge(entry, asked)),
         hasNextPage: isFull || stoppedAt !== null,
@@ -213,59 +210,54 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const [walk, order, where, { since = null, until = null }] = [this.#walk, this.#order, this.#where, this.#args];
     const ends = yield* waitFor(walk.ends());
     const asked = { walk, ends, order, where, sign, since, until, isReadable: this.#seen?.isReadable ?? isTrue };
-    const named = yield* allNamed(asked);
-    const direct = named ? new SortedEntries(asked, named, start) : yield* this.#fromIndexes(asked, start, 1);
-    const stream = this.#filtered(ends, direct ?? (yield* this.#fromLists(asked, start)));
-    const isMerged = direct === null && order.orders.length === 0;
-    return yield* this.#findMore(wanted, { asked, stream, isMerged, found: [], last: null, left: checkedMax });
+    const names = namingCondition(asked) === undefined ? null : 'entries';
+    // In the order of time, the head comes first whatever the lengths are.
+    const queries = this.isSorted && names === null ? yield* queriesOf(asked) : undefined;
+    const { length = 0, work = 'conditions' } = queries ?? {};
+    const plan = planOf({ wanted: this.isSorted ? 'all' : 'head', names, length, work, isDense: true });
+    const fill = new PageFill(noStream, (entries) => waitFor(this.#passing(asked, entries)), checkedMax);
+    return yield* this.#findMore(wanted, { asked, start, fill, sources: [...plan], queries });
   }
 
-  /** Goes on until at least `wanted` entries of the list are found, or all. */
-  *#findMore(wanted: number, earlier: Search): Waiting<Search> {
-    const { asked } = earlier;
-    let { stream, isMerged, found, last, left } = earlier;
-    for (let round = 0; found.length < wanted && left >= 0; round++) {
-      // Further entries probably match as often as the first ones did.
-      const perMatch = found.length === 0 ? Infinity : Math.ceil((checkedMax - left) / found.length);
-      const indexed =
-        last !== null && isMerged ? yield* this.#fromIndexes(asked, last, Math.min(perMatch, checkedMax - left)) : null;
-      if (indexed !== null) [stream, isMerged] = [this.#filtered(asked.ends, indexed), false];
-      const factor = Math.min(growth ** round, Math.max(2 ** Math.max(0, round - 1), perMatch));
-      const entries = yield* stream.next(Math.min(factor * (wanted - found.length), left + 1));
-      if (entries === null) break;
-      const checked = entries.length > left ? entries.slice(0, left) : entries;
-      found = found.concat(checked.filter(({ isOut }) => !isOut));
-      last = checked.at(-1) ?? last;
-      left -= entries.length;
+  /** Goes on until at least `wanted` entries of the list are found, or all. A fallback begins behind the last entry that was checked. */
+  *#findMore(wanted: number, search: Search): Waiting<Search> {
+    const { asked, fill, sources } = search;
+    const isFiltered = this.#seen !== null || asked.ends.field.checksEnds;
+    const hasFallback = () => isFiltered && sources.length > 0 && fill.stream instanceof Distinct;
+    while (!(yield* fill.upTo(wanted, { hasFallback: hasFallback() })) && !fill.isAtBound) {
+      const source = sources.shift();
+      // If the last source fails, the lists themselves are read.
+      const stream = yield* this.#streamOf(source ?? (this.isSorted ? 'all' : 'head'), search);
+      fill.stream = stream ?? fill.stream;
     }
-    return { asked, stream, isMerged, found, last, left };
+    return search;
   }
 
-  #filtered({ exceptions, reader }: Ends, source: Stream): Stream {
+  /** Null if the source does not have this list. */
+  *#streamOf(source: ListSource, { asked, fill, queries, start: first }: Search): Waiting<EntryStream | null> {
+    const [{ ends, sign, since, until, walk }, start] = [asked, fill.last ?? first];
+    ends.reader.context.plans?.current?.tried.add(source);
+    if (source === 'head') return new Distinct(ends, { sign, start, since, until }, () => (walk.isCut = true));
+    if (source === 'query') {
+      const found = queries === undefined ? yield* queriesOf(asked) : queries;
+      return found && found.length > wholeLengths[found.work] ? new QueriedEntries(asked, found, start) : null;
+    }
+    const named = source === 'named' ? namingCondition(asked) : undefined;
+    const all = named ? yield* allNamed(asked, named) : yield* waitFor((this.#sorted ??= perform(allSorted(asked))));
+    return all && new SortedEntries(asked, all, start);
+  }
+
+  /** The entries that `except` and `where` leave. */
+  #passing({ ends: { exceptions, reader } }: Asked, entries: readonly Entry[]): MaybePromise<readonly Entry[]> {
     const seen = this.#seen;
-    const kept =
-      exceptions === null ? source : new Condition(source, (entry) => exceptions.keeps(entry.to, entry), reader.work);
-    return seen === null ? kept : new Condition(kept, ({ to }) => seen.holdsFor(to), reader.work);
-  }
-
-  /** Null if the indexes of the lists do not help. */
-  *#fromIndexes(asked: Asked, start: Sorted<Position> | null, perMatch: number): Waiting<Stream | null> {
-    if (asked.sign < 0 || (this.#seen === null && !asked.ends.field.checksEnds)) return null;
-    const where = yield* waitFor(this.#seen?.where() ?? []);
-    return yield* IndexedEntries.of(asked, { where, perMatch, start, orElse: this.#fromLists.bind(this, asked) });
-  }
-
-  *#fromLists(asked: Asked, start: Sorted<Position> | null): Waiting<Stream> {
-    const { ends, order, sign, since, until, walk } = asked;
-    if (order.orders.length === 0) return inOrderOfTime(ends, { sign, start, since, until }, () => (walk.isCut = true));
-    return (
-      (yield* EntriesOfType.of(asked, start, this.#wholeSorted.bind(this, asked))) ??
-      (yield* this.#wholeSorted(asked, start))
+    if (exceptions === null && seen === null) return entries.filter(({ isOut }) => !isOut);
+    const passes = (entry: Entry): MaybePromise<boolean> => {
+      const isKept = !entry.isOut && (exceptions?.keeps(entry.to, entry) ?? true);
+      return seen === null ? isKept : andThen(isKept, (yes) => yes && seen.holdsFor(entry.to));
+    };
+    return andThen(reader.work.map(entries, passes, quickItems / 4), (areKept) =>
+      entries.filter((_, nth) => areKept[nth]),
     );
-  }
-
-  *#wholeSorted(asked: Asked, start: Sorted<Position> | null): Waiting<Stream> {
-    return new SortedEntries(asked, yield* waitFor((this.#sorted ??= perform(allSorted(asked)))), start);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Follows the paths of a field with `@through` from one entity, up to their last lists. The cache misses of a step are one fill. */
 import type { ListEnds } from '#server/graph/cache-key.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { AssociationStep, FieldStep, ThroughField, ThroughStep } from '#server/graph/through-fields.ts';
@@ -10,7 +10,8 @@ import { Ends } from './ends.ts';
 import { compareEntries, DistinctEntries, entryOf, firstOf, positionAfter, type Entry } from './entries.ts';
 import { Exceptions, type Reach } from './exceptions.ts';
 import { headLength, type PathReader } from './path-reader.ts';
-import { keptOf, nothingReached, ReachedUnion, valueAt, waysOfList, type Lists, type Reached } from './reached.ts';
+import { nothingReached, ReachedUnion, valueAt, waysOfList, withOnly } from './reached.ts';
+import type { Lists, Reached } from './reached.ts';
 import { repeated } from './repetition.ts';
 
 export interface WalkOptions {
@@ -37,6 +38,13 @@ const textsOf = oncePer((steps: readonly ThroughStep[]) => [
       .join('.'),
   ),
 ]);
+
+/** The type of the associations by which a step arrives. Null: there are several, or none. */
+const arrivalOf = oncePer((step: ThroughStep): AssociationType | null => {
+  if (!('field' in step)) return step.type;
+  const [first = null, ...others] = step.field.paths.map(({ steps }) => steps.slice(-1).map(arrivalOf)[0] ?? null);
+  return others.every((other) => other === first) ? first : null;
+});
 
 export class Walk {
   readonly reader: PathReader;
@@ -113,13 +121,16 @@ export class Walk {
         ? []
         : [entryOf(positionAfter(self.createdAt, self.id), { path, pathCount: 1, distance: 0 })];
     }
-    const before = yield* waitFor(this.#reach(steps, steps.length - 1));
+    const [before, previous] = [yield* waitFor(this.#reach(steps, steps.length - 1)), steps.at(-2)];
+    const isMerged = !('field' in step || step.isRepeated || this.#options.isReadWhole || context.wasList(step.type));
+    if (!isMerged) this.#noteVisible(before, previous);
     if ('field' in step) {
       const entriesAt = (nth: number) => perform(this.#entriesOfField(step, before, nth, path));
       return (yield* waitFor(work.map([...before.ids.keys()], entriesAt))).flat();
     }
     const lists = {
       owners: step.isRepeated ? yield* this.#repeated(before, step, this.#options.isReadWhole === true) : before,
+      ownersBy: isMerged && previous ? arrivalOf(previous) : null,
       step,
       path,
     };
@@ -134,13 +145,20 @@ export class Walk {
     const step = steps[length - 1];
     if (step === undefined) return { ids: [this.#start], counts: 1, distances: 0 };
     const key = textsOf(steps)[length] ?? '';
-    const reached = this.#reached.get(key) ?? perform(this.#takeStep(this.#reach(steps, length - 1), step));
+    const reached = this.#reached.get(key) ?? perform(this.#takeStep(steps, length - 1, step));
     this.#reached.set(key, reached);
     return reached;
   }
 
-  *#takeStep(pending: MaybePromise<Reached>, step: ThroughStep): Waiting<Reached> {
-    const [before, union] = [yield* waitFor(pending), new ReachedUnion()];
+  /** Their rules need not be decided again when their lists are read. */
+  #noteVisible({ ids }: Reached, by: ThroughStep | undefined): void {
+    const type = by === undefined || this.#isExcept ? null : arrivalOf(by);
+    if (type !== null) this.reader.context.noteVisibleEnds(ids, type);
+  }
+
+  *#takeStep(steps: readonly ThroughStep[], taken: number, step: ThroughStep): Waiting<Reached> {
+    const [before, union] = [yield* waitFor(this.#reach(steps, taken)), new ReachedUnion()];
+    this.#noteVisible(before, steps[taken - 1]);
     if ('field' in step) {
       const add = (nth: number) => andThen(perform(this.#reachedByField(step, before, nth)), (each) => union.add(each));
       yield* waitFor(this.reader.work.map([...before.ids.keys()], add));
@@ -150,8 +168,6 @@ export class Walk {
     const take: Take = (nth, { ids }) =>
       union.add({ ids, counts: valueAt(owners.counts, nth), distances: valueAt(owners.distances, nth) + 1 });
     yield* waitFor(this.#follow(owners, step, take, union));
-    // Their rules need not be decided again when their lists are read.
-    if (!this.#isExcept) this.reader.context.noteVisibleEnds(union.all.ids, step.type);
     return union.all;
   }
 
@@ -263,10 +279,9 @@ export class Walk {
       return union.all;
     }
     const { conditions, work } = this.reader;
-    const { ids, distances } =
-      step.where.length === 0
-        ? all
-        : keptOf(all, yield* waitFor(work.map(all.ids, (id) => conditions.admits(step, id), quickItems)));
+    if (step.where.length > 0) this.#noteVisible(all, step);
+    const admitted = step.where.length === 0 ? all.ids : work.filter(all.ids, (id) => conditions.admits(step, id));
+    const { ids, distances } = withOnly(all, yield* waitFor(admitted));
     return {
       ids,
       counts: count,
@@ -280,11 +295,7 @@ export class Walk {
     for (const reached of yield* waitFor(allOf(this.field.paths.map(({ steps }) => this.#reach(steps, steps.length)))))
       union.add(reached);
     const exceptions = yield* waitFor(pending);
-    if (exceptions === null) return union.all;
-    return keptOf(
-      union.all,
-      yield* waitFor(this.reader.work.map(union.all.ids, (id) => exceptions.keeps(id), quickItems)),
-    );
+    return exceptions === null ? union.all : yield* waitFor(exceptions.keptOf(union.all));
   }
 
   *#entriesOfField(step: FieldStep, owners: Reached, nth: number, path: number): Waiting<readonly Entry[]> {

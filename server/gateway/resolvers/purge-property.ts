@@ -11,6 +11,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import type { PropertyOwner } from '#server/graph/stored-schema.ts';
+import { pageOfType } from '#server/graph/query/type-queries.ts';
 import { allOf } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { entitiesOf } from '../lists/connections.ts';
@@ -124,8 +125,7 @@ async function nextIds(
   types: string,
   { first, after }: PageRequest,
 ): Promise<readonly EntityId[]> {
-  const page = { kind: 'entities-of-type', before: after?.id ?? null, length: first } as const;
-  const results = await allOf(typesIn(types).map((type) => reader.query({ ...page, type })));
+  const results = await allOf(typesIn(types).map((type) => reader.query(pageOfType(type, after?.id ?? null, first))));
   return results
     .flatMap(idsIn)
     .toSorted((one, other) => other - one)

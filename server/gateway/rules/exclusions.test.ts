@@ -2,7 +2,7 @@
 // Method: while mutes and blocks change at random, answers are compared with a model. Some of the associations are hidden.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { scaled } from '#consensus/collections/testing/scale.ts';
-import { thresholds } from '#server/graph/query/thresholds.ts';
+import { wholeLengths } from '#server/graph/lists/plan.ts';
 import { CacheBenefit } from '../execution/response-cache.ts';
 import { drawer } from '../testing/answer-comparison.ts';
 import { ask, markShared } from '../testing/changing-rights.ts';
@@ -112,7 +112,7 @@ function expectedAnswers(where: string, ranks: readonly number[]): readonly (rea
 async function wronglyAnswered(length: number, steps: number): Promise<readonly string[]> {
   vi.spyOn(CacheBenefit.prototype, 'admits').mockReturnValue(true);
   // The longer list then takes its entries along a path from indexes.
-  vi.spyOn(thresholds, 'pathEntries', 'get').mockReturnValue(20);
+  vi.spyOn(wholeLengths, 'sortingAcrossLists', 'get').mockReturnValue(20);
   onTestFinished(() => void vi.restoreAllMocks());
   const { gateway, ranks, has, toggle } = await microblog(length);
   const draw = drawer(length);

@@ -1,47 +1,36 @@
 /**
- * The lists of a client that rules restrict. `ListRestrictions` decides what it can for a list as a whole, and the list is then read in one of three ways:
+ * The lists of a client that rules restrict. `ListRestrictions` decides what it can for a list as a whole. If no rule is left, the list is read as for an
+ * operator. Otherwise `planOf` chooses:
  *
- * 1. No rule is left. The list is read as for an operator.
- * 2. The entries at its head, or all of a short list, are checked one by one. Such an answer depends only on these, so people can share it.
- * 3. The rules become conditions of a query (`visible-queries.ts`).
+ * - The entries at its head, all of a short list, or those that a rule names, are checked one by one. Such an answer depends only on these, so people can share it.
+ * - The rules become conditions of a query (`visible-queries.ts`).
  *
  * The conditions of a query may name the client, if that is an exclusion (`exclusions.ts`). It counts as one more rule.
  */
-import {
-  endsOfPrefix,
-  idsIn,
-  withOnly,
-  type ListEnds,
-  type ListPrefix,
-  type StoreQuery,
-  type StoreResult,
-} from '#server/graph/cache-key.ts';
+import { endsOfPrefix, idsIn, type ListEnds, type ListPrefix } from '#server/graph/cache-key.ts';
+import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { bound } from '#server/graph/bound.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { asFind, asIndexed, asIndexedCount } from '#server/graph/query/general-queries.ts';
+import { HeadStream, PageFill } from '#server/graph/lists/page-fill.ts';
+import { planOf, wholeLengths } from '#server/graph/lists/plan.ts';
 import { withClient } from '#server/graph/query/id-parameters.ts';
 import type { IndexedCountQuery, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { pageOfList, rangeOfPage } from '#server/graph/query/page-of-list.ts';
 import { listOrder } from '#server/graph/query/property-indexes.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
-import { ruleThresholds as limits, thresholds } from '#server/graph/query/thresholds.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { variantsOf } from '#server/graph/rules/compiled-rules.ts';
 import { exclusionIn, type Exclusion } from '#server/graph/rules/exclusions.ts';
-import { firstVisible, type Head } from '#server/graph/rules/first-visible.ts';
 import { namedIds } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import {
-  askedList,
-  isPlain,
-  type AskedList,
-  type Place,
-  type Restriction,
-} from '#server/graph/rules/restricted-list.ts';
+import { askedList, isPlain } from '#server/graph/rules/restricted-list.ts';
+import type { AskedList, Place, Restriction } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { QueryHead, type Answer } from '../context/query-head.ts';
 import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
@@ -49,13 +38,24 @@ import { answered, nothingFor, tooManyHidden, VisibleQueries, type QueryWithCond
 
 /** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
+/** The most entries of a list that are checked, unless more are asked for. */
+const checkedMax = wholeLengths.rules;
+/** In shorter lists, no query looks for the visible entries. */
+const longList = wholeLengths.loadingAndRules;
+/** A list of up to this many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
+const namedHead = bound(16, { small: 1 });
+/** A list of up to this many entries gets no index for its count. */
+const unindexedCount = bound(64, { small: 1 });
+/** The checks for the counts of one operation may take about this many look-ups. */
+const countLookupsMax = 50_000;
+/** For a page of a query, this many times its length is checked at most. That is enough unless most entities are hidden. */
+const headFactor = 4;
+/** An index in memory is cheap to ask again, so it is asked for only this many times as much as is needed. */
+const spareFactor = 1.4;
 
 const emptyPrefix: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
-type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
-
-type PartOf = (all: readonly Association[]) => readonly Association[];
 
 interface Listed {
   readonly type: string;
@@ -105,7 +105,7 @@ export class VisibleLists {
       const { toType } = this.#rights.listOf(type);
       // Most callers skip mere denials for the whole list.
       const isLoop =
-        cached <= thresholds.shortList &&
+        cached <= wholeLengths.conditions &&
         left.ofEntries === null &&
         this.#rights.ruleOf(toType).grants !== null &&
         isOpen(left.ofEdges) &&
@@ -128,8 +128,8 @@ export class VisibleLists {
         const [within, cached] = [{ from, association }, this.#reader.cachedCount(from, association) ?? Infinity];
         if (cached <= length && left.ofEdges.grants === null)
           return andThen(this.#allVisible(within, left, cached, since), (edges) => ({ edges, complete: true }));
-        const read = (wanted: number) => this.#storedSince(within, wanted, since);
-        return perform(this.#firstEdges(within, left, length, read, (all) => all));
+        const page = { kind: 'page', from, type: association, after: null, since, until: null, length } as const;
+        return perform(this.#edges(page, left, (wanted) => this.#storedSince(within, wanted, since)));
       }
       return andThen(this.#storedSince({ from, association }, length, since), (prefix) => {
         if (prefix.edges.length === 0) return prefix;
@@ -142,44 +142,21 @@ export class VisibleLists {
 
   ends(from: EntityId, type: AssociationType, length: number): MaybePromise<ListEnds> {
     const cached = this.#reader.cachedCount(from, type);
-    if (cached === undefined || this.#rights.listOf(type).ofEdges !== null)
+    if (cached === undefined || cached > length || this.#rights.listOf(type).ofEdges !== null)
       return andThen(this.list(from, type, length, null), endsOfPrefix);
-    return andThen(this.#graph.restrictionOfEdges(from, type), (left) => {
-      if (left === null) return endsOfPrefix(emptyPrefix);
-      if (cached > length) return perform(this.#firstEnds({ from, association: type }, left, length));
-      return andThen(this.#reader.ends(from, type, cached + 1), (stored) =>
-        andThen(this.#endsPassing({ from, association: type }, left, stored.ids), (ids) => withOnlyEnds(stored, ids)),
-      );
-    });
-  }
-
-  /** The head of a longer list is checked only as far as it is needed. */
-  *#firstEnds(within: IndexedList, left: Restriction, wanted: number): Waiting<ListEnds> {
-    const { from, association } = within;
-    let stored = endsOfPrefix(emptyPrefix);
-    const keep = (ends: ListEnds): Head<EntityId> => ({ items: (stored = ends).ids, isAll: ends.complete });
-    const { items, isAll } = yield* firstVisible(wanted, {
-      read: (length) => waitFor(andThen(this.#reader.ends(from, association, length), keep)),
-      visible: (ids) => waitFor(this.#endsPassing(within, left, ids)),
-      lengthMax: limits.checked,
-      mayGiveUp: true,
-    });
-    if (isAll || items.length >= wanted) return { ...withOnlyEnds(stored, items), complete: isAll };
-    return endsOfPrefix(yield* waitFor(this.list(from, association, wanted, null)));
+    return andThen(this.#reader.ends(from, type, cached + 1), (stored) =>
+      andThen(this.endsAmong(from, type, stored.ids), (ids) => withOnlyEnds(stored, ids)),
+    );
   }
 
   /** Most of these entities are not shown. So they are not read, nor remembered as readable. */
   endsAmong(from: EntityId, association: AssociationType, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
-    return andThen(this.#graph.restrictionOfEdges(from, association), (left) =>
-      left === null ? [] : this.#endsPassing({ from, association }, left, ids),
-    );
-  }
-
-  #endsPassing(within: IndexedList, left: Restriction, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
-    if (isPlain(left)) return ids;
-    const list = { type: this.#rights.listOf(within.association).toType, within };
-    const ofEntries = this.ruleOfEntries(list, left.ofEntries ?? this.#rights.ruleOf(list.type));
-    return this.#passing(list, left.ofEdges, ofEntries, ids, itself);
+    return andThen(this.#graph.restrictionOfEdges(from, association), (left) => {
+      if (left === null || isPlain(left)) return left === null ? [] : ids;
+      const list = { type: this.#rights.listOf(association).toType, within: { from, association } };
+      const ofEntries = this.ruleOfEntries(list, left.ofEntries ?? this.#rights.ruleOf(list.type));
+      return this.#passing(list, left.ofEdges, ofEntries, ids, itself);
+    });
   }
 
   among(from: EntityId, association: AssociationType, edges: readonly Association[]) {
@@ -200,6 +177,7 @@ export class VisibleLists {
     since: TimeMs | null,
   ): MaybePromise<readonly Association[]> {
     const { toType: type } = this.#rights.listOf(within.association);
+    this.#options.plans?.current?.tried.add('all');
     return andThen(this.#storedSince(within, Math.max(1, length), since), ({ edges }) =>
       this.#visible({ type, within }, left, edges, endOf),
     );
@@ -219,14 +197,6 @@ export class VisibleLists {
     switch (query.kind) {
       case 'page':
         return yield* this.#pageOfEdges(query);
-      case 'entities-of-type':
-        return answered(yield* this.#answer(asIndexed(query), query));
-      case 'search': {
-        const result = answered(yield* this.#answer(asFind(query), query));
-        return result.kind === 'found' ? { kind: 'ids', ids: idsIn(result), isPartial: result.isPartial } : result;
-      }
-      case 'count-of-type':
-        return answered(yield* this.#answer(asIndexedCount(query), query));
       case 'indexed':
       case 'count-indexed':
       case 'groups':
@@ -244,68 +214,44 @@ export class VisibleLists {
           this.#byCount(ids, query.type),
         );
       // Not for clients.
-      case 'deleting':
-      case 'table-page':
-      case 'lists-page':
+      default:
         return nothingFor(query);
     }
   }
 
-  /** `special`: the same query as it was asked, in a form that takes no conditions (`general-queries.ts`). */
-  *#answer(
-    query: QueryWithConditions,
-    special?: QueryOf<'entities-of-type' | 'search' | 'count-of-type'>,
-  ): Waiting<StoreResult> {
+  *#answer(query: QueryWithConditions): Waiting<StoreResult> {
     const exclusion = query.where === undefined ? null : exclusionIn(query.where);
     const list = askedList(this.#rights, query);
     const left = yield* waitFor(this.#graph.restrictionOf(exclusion ? { ...list, where: exclusion.shared } : list));
     if (left === null) return nothingFor(query);
     if (isPlain(left) && exclusion === null) {
-      const result = yield* special ? waitFor(this.#reader.query(special)) : this.#queries.plain(query, left);
+      const result = yield* this.#queries.plain(query, left);
       this.#graph.noteReadable(idsIn(result), query.type);
       return result;
     }
-    if ((query.kind === 'indexed' || query.kind === 'find') && hasCheckableHead(query, left)) {
-      const asked = special?.kind === 'count-of-type' ? undefined : special;
-      const page = yield* this.#fromHead(query, asked, left, exclusion);
-      if (page !== null) return page;
-    }
-    return yield* waitFor(this.#graph.withRules(query));
+    const isPage = (query.kind === 'indexed' || query.kind === 'find') && hasCheckableHead(query, left);
+    const page = isPage ? yield* this.#fromHead(query, left, exclusion) : null;
+    return page ?? (yield* waitFor(this.#graph.withRules(query)));
   }
 
-  /** Takes the page from the head of the list. Null if the head has too few visible entities. */
-  *#fromHead(
-    query: IndexedQuery | FindQuery,
-    special: PageQuery | undefined,
-    left: Restriction,
-    exclusion: Exclusion | null,
-  ) {
+  /** Takes the page from the head of the query's result without rules. Null if that has too few visible entities. */
+  *#fromHead(query: IndexedQuery | FindQuery, left: Restriction, exclusion: Exclusion | null) {
     const wanted = query.length;
-    const lengthMax = Math.max(wanted, Math.min(limits.headFactor * wanted, limits.longList));
-    const shared = exclusion === null ? query : { ...query, where: exclusion.shared };
-    const asked = special ?? (yield* this.#queries.withoutRules(shared, left));
+    const lengthMax = Math.max(wanted, Math.min(headFactor * wanted, longList));
+    const asked = yield* this.#queries.withoutRules(exclusion ? { ...query, where: exclusion.shared } : query, left);
     if (asked === null) return nothingFor(query);
-    let head: { readonly result: StoreResult; readonly length: number } | undefined;
-    const ask = (length: number): MaybePromise<NonNullable<typeof head>> => {
-      if (head !== undefined && head.length >= length) return head;
+    const answerOf = (length: number) =>
+      andThen(this.#reader.query({ ...asked, length }), (result) => ({ result, length }));
+    const ask = (needed: number): MaybePromise<Answer> => {
       // Denials seldom hide anything.
-      const isFirstEnough = head === undefined && left.ofEntries?.grants === null;
-      const short = Math.min(Math.ceil(limits.spareFactor * length), lengthMax);
-      const known = isFirstEnough
-        ? undefined
-        : this.#reader.queryIfIndexed({ ...asked, length: short }, lengthMax - short);
-      const long = known !== undefined || isFirstEnough ? short : lengthMax;
-      return andThen(
-        known ?? this.#reader.query({ ...asked, length: long }),
-        (result) => (head = { result, length: long }),
-      );
+      if (needed === wanted && left.ofEntries?.grants === null) return answerOf(wanted);
+      const length = Math.min(Math.ceil(spareFactor * needed), lengthMax);
+      const result = this.#reader.queryIfIndexed({ ...asked, length }, lengthMax - length);
+      return result === undefined ? answerOf(lengthMax) : { result, length };
     };
-    const read = (length: number) => waitFor(andThen(ask(length), headOf));
     const notExcluded = (ids: readonly EntityId[]) => this.#graph.allowedAmong(exclusion?.rule ?? noRule, ids, itself);
-    const visible = (ids: readonly EntityId[]) =>
-      waitFor(andThen(this.#visible(query, left, ids, itself), notExcluded));
-    const { items, isAll } = yield* firstVisible(wanted, { read, visible, lengthMax, mayGiveUp: true });
-    return head && (isAll || items.length >= wanted) ? withOnly(head.result, items.slice(0, wanted)) : null;
+    const visible = (ids: readonly EntityId[]) => andThen(this.#visible(query, left, ids, itself), notExcluded);
+    return yield* new QueryHead(ask, visible, lengthMax).first(wanted, { hasFallback: true });
   }
 
   /** The result of a query that depends on who the client is. */
@@ -343,19 +289,21 @@ export class VisibleLists {
     return result.kind === 'number' ? result.value : 0;
   }
 
-  /** Chooses how to count under rules. `whole`: the list of the query, if each of its visible edges counts. */
+  /** Counts under rules. `whole`: the list of the query, if each of its visible edges counts. */
   *#count(query: IndexedCountQuery, left: Restriction, whole: IndexedList | null): Waiting<StoreResult> {
     const { type, within } = query;
     const named = whole && (yield* this.#namedEdges(whole, left));
     if (named !== null) return { kind: 'number', value: named.length };
     const length = namedIds(left.where)?.length ?? (within && (yield* waitFor(this.#lengthOf(within)))) ?? Infinity;
     if (length === 0) return nothingFor(query);
-    const mayHaveTotal = whole !== null && length > limits.unindexedCount && this.#hasOneType(query);
+    const mayHaveTotal = whole !== null && length > unindexedCount && this.#hasOneType(query);
     const total = mayHaveTotal ? yield* this.#queries.byPublicTotal(query, left, length) : undefined;
     if (total !== undefined) return total;
-    const edgesMax = this.#reader.holdsAll(type) ? limits.checked : limits.longList;
-    if (length > (whole ? edgesMax : limits.unindexedCount) || !this.#affordsChecks(query, left, length))
+    const work = whole === null ? 'conditions' : this.#reader.holdsAll(type) ? 'rules' : 'loadingAndRules';
+    const [source] = planOf({ wanted: 'all', names: null, length, work, isDense: true });
+    if (source === 'query' || !this.#affordsChecks(query, left, length))
       return yield* this.#queries.withRules(query, left);
+    this.#options.plans?.current?.tried.add('all');
     const all = { ...query, kind: 'indexed', order: within && listOrder, after: null, length: length + 1 } as const;
     const found = whole
       ? { kind: 'page' as const, ...(yield* waitFor(this.#reader.list(whole.from, whole.association, length + 1))) }
@@ -391,7 +339,7 @@ export class VisibleLists {
   }
 
   #affords(lookups: number): boolean {
-    const fits = this.#countLookups + lookups <= limits.countLookups;
+    const fits = this.#countLookups + lookups <= countLookupsMax;
     if (fits) this.#countLookups += lookups;
     return fits;
   }
@@ -412,35 +360,33 @@ export class VisibleLists {
     }
     const read = (length: number): MaybePromise<ListPrefix> =>
       andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
-    const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: all.length }).edges;
-    const { edges, complete } = yield* this.#firstEdges(list, left, query.length, read, partOf);
+    const { edges, complete } = yield* this.#edges(query, left, read);
     if (edges.length === 0 && !complete) throw tooManyHidden();
     return { kind: 'page', edges: edges.slice(0, query.length), complete: complete && edges.length <= query.length };
   }
 
-  /** `read`: the edges that are checked. `partOf`: the same part of all visible edges. */
-  *#firstEdges(
-    within: IndexedList,
-    left: Restriction,
-    wanted: number,
-    read: (length: number) => MaybePromise<ListPrefix>,
-    partOf: PartOf,
-  ): Waiting<ListPrefix> {
-    const { from, association } = within;
-    if (left.ofEdges.grants !== null) {
-      // A list without any edges is the same for all clients.
-      const { edges, complete } = yield* waitFor(this.#reader.list(from, association, limits.namedHead));
-      const named = complete && edges.length === 0 ? [] : yield* waitFor(this.#graph.namedEdges(from, association));
-      if (named !== null) return { edges: partOf(named), complete: true };
+  /** At least the visible edges of a page, unless too many are hidden. `read`: its first stored edges. */
+  *#edges(page: QueryOf<'page'>, left: Restriction, read: (length: number) => MaybePromise<ListPrefix>) {
+    const { from, type: association, length } = page;
+    const list = { type: this.#rights.listOf(association).toType, within: { from, association } };
+    const visible = (edges: readonly Association[]) => waitFor(this.#visible(list, left, edges, endOf));
+    const fill = new PageFill(new HeadStream((wanted) => waitFor(read(wanted))), visible, Math.max(length, checkedMax));
+    const names = left.ofEdges.grants === null ? null : 'entries';
+    for (const source of planOf({ wanted: 'head', names, length: Infinity, work: 'rules', isDense: true })) {
+      this.#options.plans?.current?.tried.add(source);
+      if (source === 'head' && (yield* fill.upTo(length, { hasFallback: true }))) return fill.head;
+      const all =
+        source === 'head' ? null : yield* source === 'named' ? this.#sharedOrNamed(list.within) : this.#allEdges(list);
+      if (all !== null) return { edges: pageOfList(all, { ...page, length: all.length }).edges, complete: true };
     }
-    const { toType: type } = this.#rights.listOf(association);
-    const { items, isAll } = yield* firstVisible(wanted, {
-      read: (length) => waitFor(andThen(read(length), ({ edges, complete }) => ({ items: edges, isAll: complete }))),
-      visible: (edges) => waitFor(this.#visible({ type, within }, left, edges, endOf)),
-      allVisible: () => this.#allEdges(within, type, partOf),
-      lengthMax: limits.checked,
-    });
-    return { edges: items, complete: isAll };
+    yield* fill.upTo(length);
+    return fill.head;
+  }
+
+  /** A list without any edges is the same for all clients, so it needs no decision. */
+  *#sharedOrNamed({ from, association }: IndexedList): Waiting<readonly Association[] | null> {
+    const { edges, complete } = yield* waitFor(this.#reader.list(from, association, namedHead));
+    return complete && edges.length === 0 ? [] : yield* waitFor(this.#graph.namedEdges(from, association));
   }
 
   /** All visible edges of a list, if its rule names their ends, as `read: ["target"]` does. Null: it does not. */
@@ -452,22 +398,21 @@ export class VisibleLists {
   *#namedEdges(within: IndexedList, left: Restriction): Waiting<readonly Association[] | null> {
     const ends = left.ofEdges.grants && (yield* waitFor(this.#authorizer.namedBy(left.ofEdges)));
     if (ends === null || ends.length === 0) return ends && [];
-    const head = yield* waitFor(this.#reader.list(within.from, within.association, limits.namedHead));
+    const head = yield* waitFor(this.#reader.list(within.from, within.association, namedHead));
     const found = head.complete ? head.edges.filter(({ to }) => ends.includes(to)) : this.#lookedUp(within, ends);
     const { toType: type } = this.#rights.listOf(within.association);
     return yield* waitFor(this.#visible({ type, within }, left, yield* waitFor(found), endOf));
   }
 
   /** The visible edges of a list, as a query finds them. Null: they are many, or the list is short. */
-  *#allEdges(within: IndexedList, type: string, partOf: PartOf): Waiting<readonly Association[] | null> {
-    const isLong = (yield* waitFor(this.#lengthOf(within))) > limits.longList;
-    const ids = isLong ? yield* this.#allIds(type, within) : null;
-    return ids && partOf(yield* waitFor(this.#lookedUp(within, ids)));
+  *#allEdges({ type, within }: Listed & { readonly within: IndexedList }): Waiting<readonly Association[] | null> {
+    const ids = (yield* waitFor(this.#lengthOf(within))) > longList ? yield* this.#allIds(type, within) : null;
+    return ids && (yield* waitFor(this.#lookedUp(within, ids)));
   }
 
   /** Null if there are too many. */
   *#allIds(type: string, within: IndexedList | null): Waiting<readonly EntityId[] | null> {
-    const length = limits.checked + 1;
+    const length = checkedMax + 1;
     const query: IndexedQuery = { kind: 'indexed', type, within, where: [], order: null, after: null, length };
     const result = yield* waitFor(this.#graph.withRules(query));
     return result.kind === 'ids' && result.isPartial !== true && result.ids.length < length ? result.ids : null;
@@ -485,17 +430,16 @@ export class VisibleLists {
     type: EntityType,
     inOrder: (ids: readonly EntityId[]) => MaybePromise<readonly EntityId[]>,
   ): Waiting<StoreResult> {
-    const firstIds = (length: number) => andThen(this.#reader.query({ ...query, length }), idsIn);
-    const { items, isAll } = yield* firstVisible(query.length, {
-      read: (length) => waitFor(andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length }))),
-      visible: (ids) => {
-        if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
-        return waitFor(this.#reader.work.filter(ids, (id) => this.#graph.isVisible(id, type)));
-      },
-      allVisible: () => waitFor(andThen(perform(this.#allIds(type, null)), (ids) => ids && inOrder(ids))),
-      lengthMax: limits.checked,
-    });
-    return { kind: 'ids', ids: items.slice(0, query.length), isPartial: !isAll && items.length < query.length };
+    const ask = (length: number) => andThen(this.#reader.query({ ...query, length }), (result) => ({ result, length }));
+    const visible = (ids: readonly EntityId[]) => {
+      if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
+      return this.#reader.work.filter(ids, (id) => this.#graph.isVisible(id, type));
+    };
+    const head = new QueryHead(ask, visible, Math.max(query.length, checkedMax));
+    const all = (yield* head.upTo(query.length, { hasFallback: true })) ? null : yield* this.#allIds(type, null);
+    const isPartial = all === null && !(yield* head.upTo(query.length));
+    const ids = all === null ? head.found : yield* waitFor(inOrder(all));
+    return { kind: 'ids', ids: ids.slice(0, query.length), isPartial };
   }
 
   /** Those with associations of the type, the one with the most first. */
@@ -565,12 +509,6 @@ function isCheckable({ unseen, guards }: Restriction): boolean {
 function hasCheckableHead(query: IndexedQuery | FindQuery, left: Restriction): boolean {
   const hasWords = 'text' in query && queryWords(query.text, query).length > 1;
   return isCheckable(left) && left.ofEdges.grants === null && !hasWords;
-}
-
-function headOf({ result, length }: { readonly result: StoreResult; readonly length: number }): Head<EntityId> {
-  const items = idsIn(result);
-  const isComplete = (result.kind === 'ids' || result.kind === 'found') && result.isPartial !== true;
-  return { items, isAll: isComplete && items.length < length };
 }
 
 function endOf({ to }: Association): EntityId {

@@ -1,4 +1,5 @@
 /** Asks memory or the database for what a client may read: the rules that are left become further conditions of the query. */
+import { bound } from '#server/graph/bound.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -6,7 +7,6 @@ import { groupsMax, withGroupedWhen } from '#server/graph/query/indexed-query.ts
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
-import { ruleThresholds } from '#server/graph/query/thresholds.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
@@ -17,6 +17,9 @@ import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } fro
 import { narrowedInList } from './narrowed-list.ts';
 import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
+
+/** A list of up to this many entries is counted by one query. In a longer one, the public entities and the exceptions are counted apart. */
+const unsplitCount = bound(256, { small: 2 });
 
 export type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
 
@@ -106,8 +109,7 @@ export class VisibleQueries {
     if (isOpen(rule)) return yield* this.#ask(query, where, others);
     const { within } = query;
     const length = within === null ? Infinity : yield* waitFor(this.#reader.count(within.from, within.association));
-    if (length <= ruleThresholds.unsplitCount)
-      return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
+    if (length <= unsplitCount) return yield* this.#ask(query, where, [...others, ...conditions.ofRule(rule)]);
     const isException = (clause: Clause): boolean => isNever(withoutIds(clause.where));
     const split = (clauses: readonly Clause[]) => ({
       toAll: conditions.ofAny(clauses.filter((each) => !isException(each))),
@@ -143,14 +145,10 @@ export class VisibleQueries {
     if ('text' in query)
       return yield* this.#read({ ...query, where }, hidesOthers || !isSame(where, query.where ?? []));
     // A stored count lags during a deletion. With exact ones subtracted from it, it would include hidden entities.
-    if (query.kind !== 'count-indexed' || where.length > 0 || (yield* waitFor(this.#reader.isDeleting())))
-      return yield* this.#read(
-        { ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) },
-        true,
-      );
-    const { type, within } = query;
-    if (within === null) return yield* waitFor(this.#reader.query({ kind: 'count-of-type', type }));
-    return { kind: 'number', value: yield* waitFor(this.#reader.count(within.from, within.association)) };
+    const within = query.kind === 'count-indexed' && where.length === 0 ? query.within : null;
+    if (within !== null && !(yield* waitFor(this.#reader.isDeleting())))
+      return { kind: 'number', value: yield* waitFor(this.#reader.count(within.from, within.association)) };
+    return yield* this.#read({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) }, true);
   }
 
   *#read(query: QueryWithConditions, hidesSome: boolean): Waiting<StoreResult> {

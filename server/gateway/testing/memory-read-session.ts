@@ -245,23 +245,6 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
   switch (query.kind) {
     case 'page':
       return pageOfList(graph.list(query.from, query.type, Number.MAX_SAFE_INTEGER).edges, query);
-    case 'entities-of-type': {
-      const { before } = query;
-      return {
-        kind: 'ids',
-        ids: ofType(query.type)
-          .filter((id) => before === null || id < before)
-          .slice(0, query.length),
-      };
-    }
-    case 'search': {
-      const { type, text, length } = query;
-      const all = { kind: 'find', type, text, isNear: false, after: null, length } as const;
-      const found = foundAnswer(graph.entities.values(), all, searchedTypes(declarations));
-      const ids = found.kind === 'found' ? found.places.map(({ id }) => id) : [];
-      // Simulates a search with too many matches.
-      return { kind: 'ids', ids, isPartial: text === 'everybody' };
-    }
     case 'random': {
       const all = ofType(query.type);
       const start = Math.floor(query.seed * all.length);
@@ -273,8 +256,13 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
         .toSorted((left, right) => graph.count(right, query.type) - graph.count(left, query.type));
       return { kind: 'ids', ids: all.slice(0, query.length) };
     }
+    case 'entities-of-type': {
+      const ids = ofType(query.type).filter((id) => query.before === null || id < query.before);
+      return { kind: 'ids', ids: ids.slice(0, query.length) };
+    }
     case 'count-of-type':
       return { kind: 'number', value: ofType(query.type).length };
+    case 'search':
     case 'deleting':
     case 'table-page':
     case 'lists-page':
@@ -285,7 +273,9 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
     case 'count-found': {
       const scan = new Scan(declarations, withLists(graph));
       const isAsked = (entity: Entity): boolean => scan.meets({ entity, edge: null }, query.where ?? []) === true;
-      return foundAnswer(graph.entities.values(), query, searchedTypes(declarations), isAsked);
+      const found = foundAnswer(graph.entities.values(), query, searchedTypes(declarations), isAsked);
+      // Simulates a search with too many matches.
+      return found.kind === 'found' && query.text === 'everybody' ? { ...found, isPartial: true } : found;
     }
     case 'indexed':
     case 'count-indexed':

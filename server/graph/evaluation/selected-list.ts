@@ -1,19 +1,17 @@
 /** A list with rules, conditions and orders, as a function reads it: with the changes so far, and otherwise as a query would. */
-import { bound } from '../bound.ts';
-import type { ListPrefix } from '../cache-key.ts';
 import { accumulatorIn, withAccumulator } from '../computed/accumulator.ts';
 import { declaredAssociation, isOneOf, type Computation } from '../declarations.ts';
 import { RemainingGraph, remainingView } from '../deletion/remaining-graph.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
+import { HeadStream, PageFill } from '../lists/page-fill.ts';
+import { planOf, wholeLengths, type ListFacts } from '../lists/plan.ts';
 import { comparePositions } from '../opaque-text.ts';
 import { compareSorted } from '../query/directions.ts';
 import { type Conditions, type IndexedList, type IndexOrder } from '../query/indexed-query.ts';
 import { listOrder } from '../query/property-indexes.ts';
 import { indexedValue } from '../query/scan.ts';
-import { thresholds } from '../query/thresholds.ts';
 import { Ready } from '../ready.ts';
-import { firstVisible } from '../rules/first-visible.ts';
 import { isNever, namedIds } from '../rules/logic.ts';
 import { rightsOf } from '../rules/read-rights.ts';
 import { unchangedEntries, type UnchangedEntries } from './applied-indexes.ts';
@@ -46,8 +44,6 @@ interface Sight {
 
 /** How many entries of a list one read may check. That takes a small part of a function's time. */
 const checkedMax = 2_000;
-/** If hidden entries leave too few, this many more are checked at least. Each further read may need the database. */
-const furtherMin = bound(32, { small: 1 });
 
 const budget: Budget = {
   readsMax: 50_000,
@@ -64,6 +60,8 @@ export class SelectedList {
   /** With the rules. */
   readonly #where: Conditions;
   readonly #orders: readonly IndexOrder[];
+  /** The only entries that can match. Null: the conditions do not name them. */
+  readonly #named: readonly EntityId[] | null;
   readonly #mayUseIndexes: boolean;
 
   constructor({ whole, draft, caller }: Sight, { within, where, orders, computations }: Selection) {
@@ -80,55 +78,62 @@ export class SelectedList {
     this.#type = type;
     this.#within = within;
     this.#where = caller?.withRules(within, where, guards) ?? where;
+    this.#named = isNever(this.#where) ? [] : namedIds(this.#where);
     this.#orders = orders;
     // Whether an index can answer depends on the values, also on hidden ones. And its computed values lag during a large deletion.
     this.#mayUseIndexes = guards.length === 0 && !(computations.size > 0 && whole.draft.deletions.length > 0);
   }
 
   count(): number {
-    const named = this.#named();
-    if (named !== null) return this.#matches(named).length;
-    const unchanged = this.#unchanged(true);
-    const count = unchanged?.count() ?? null;
-    if (unchanged === null || count === null) return this.#matches(this.#all()).length;
-    return count + this.#matches(unchanged.changed).length;
+    for (const source of this.#planOf('all')) {
+      if (source === 'named' || source === 'all') return this.#matches(this.#entriesOf(source)).length;
+      const unchanged = this.#unchanged();
+      const count = unchanged?.count() ?? null;
+      if (unchanged !== null && count !== null) return count + this.#matches(unchanged.changed).length;
+    }
+    return refuseLong();
   }
 
   first(length: number): readonly EntityId[] {
-    if (length === 0) return [];
-    const named = this.#named();
-    const matches = named === null ? this.#atLeastFirst(length) : this.#matches(named);
-    return this.#sorted(matches).slice(0, length);
+    return length === 0 ? [] : this.#sorted(this.#atLeastFirst(length)).slice(0, length);
+  }
+
+  #planOf(wanted: ListFacts['wanted']) {
+    const names = this.#named === null ? null : 'entries';
+    return planOf({ wanted, names, length: names ? Infinity : this.#length(), work: 'conditions', isDense: true });
   }
 
   #atLeastFirst(length: number): readonly Association[] {
-    if (this.#orders.length > 0) return this.#byIndex(length, true) ?? this.#matches(this.#all());
-    const inHead = () => newestMatches(this.#whole, this.#within, length, (edges) => this.#matches(edges))?.edges;
-    return this.#byIndex(length, false) ?? inHead() ?? this.#byIndex(length, true) ?? refuseLong();
+    const { from, association } = this.#within;
+    // One more shows whether the list ends there.
+    const stream = new HeadStream<Association, never>((wanted) => new Ready(this.#whole.list(from, association, wanted + 1)));
+    const fill = new PageFill<Association, never>(stream, (edges) => new Ready(this.#matches(edges)), checkedMax);
+    for (const source of this.#planOf(this.#orders.length === 0 ? 'head' : 'all')) {
+      if (source === 'named' || source === 'all') return this.#matches(this.#entriesOf(source));
+      if (source === 'head' && fill.upTo(length, { hasFallback: true }).next().value) return fill.found;
+      const found = source === 'query' ? this.#byIndex(length) : null;
+      if (found !== null) return found;
+    }
+    return fill.upTo(length).next().value ? fill.found : refuseLong();
   }
 
-  /** The entries from an index, or null if none answers. `mayWait` is set if nothing but a scan of the whole list would be left. */
-  #byIndex(length: number, mayWait: boolean): readonly Association[] | null {
+  /** The entries from an index, or null if none answers. */
+  #byIndex(length: number): readonly Association[] | null {
     const [order = listOrder, ...others] = this.#orders;
-    const unchanged = this.#unchanged(mayWait);
+    const unchanged = this.#unchanged();
     let ids = unchanged?.first(others.length === 0 ? order : this.#orders, length);
     // The matches may be too rare to be found in their order. They are then all read as for a count, and sorted here.
-    if (!ids && mayWait && (unchanged?.count() ?? Infinity) <= checkedMax) ids = unchanged?.first(null, Infinity);
+    if (!ids && (unchanged?.count() ?? Infinity) <= checkedMax) ids = unchanged?.first(null, Infinity);
     return unchanged && ids ? [...this.#edgesTo(ids), ...this.#matches(unchanged.changed)] : null;
   }
 
-  #unchanged(mayWait: boolean): UnchangedEntries | null {
+  /** It waits for an index only if the list is too long to be read without. */
+  #unchanged(): UnchangedEntries | null {
     const rows = this.#length();
-    if (rows <= thresholds.shortList || !this.#mayUseIndexes) return null;
+    if (rows <= wholeLengths.conditions || !this.#mayUseIndexes) return null;
     const query = { type: this.#type, within: this.#within, where: this.#where };
     const scope = { whole: this.#whole, graph: this.#graph, draft: this.#draft };
-    return unchangedEntries(scope, query, { rows, isNeeded: mayWait && rows > checkedMax });
-  }
-
-  /** The only entries that can match. Null: the conditions do not name them. */
-  #named(): readonly Association[] | null {
-    const ids = isNever(this.#where) ? [] : namedIds(this.#where);
-    return ids && this.#edgesTo([...new Set(ids)]);
+    return unchangedEntries(scope, query, { rows, isNeeded: rows > checkedMax });
   }
 
   #edgesTo(ids: readonly EntityId[]): readonly Association[] {
@@ -140,7 +145,8 @@ export class SelectedList {
     return this.#whole.count(this.#within.from, this.#within.association);
   }
 
-  #all(): readonly Association[] {
+  #entriesOf(source: 'named' | 'all'): readonly Association[] {
+    if (source === 'named') return this.#edgesTo([...new Set(this.#named)]);
     const length = this.#length();
     if (length > checkedMax) refuseLong();
     return length === 0 ? [] : this.#whole.list(this.#within.from, this.#within.association, length).edges;
@@ -172,26 +178,6 @@ export class SelectedList {
     graph.needAll();
     return rows.sort((left, right) => compareSorted(orders, left, right)).map(({ id }) => id);
   }
-}
-
-/** At least the newest `length` entries that `matches` keeps, or all of them. Null: too many entries would have to be checked. */
-function newestMatches(
-  whole: RemainingGraph,
-  { from, association }: IndexedList,
-  length: number,
-  matches: (edges: readonly Association[]) => readonly Association[],
-): ListPrefix | null {
-  const { value } = firstVisible<Association, never>(Math.min(length, checkedMax), {
-    read: (wanted) => {
-      // One more shows whether the list ends there.
-      const { edges } = whole.list(from, association, wanted + 1);
-      return new Ready({ items: edges, isAll: edges.length <= wanted });
-    },
-    visible: (edges) => new Ready(matches(edges)),
-    lengthMax: checkedMax,
-    furtherMin,
-  }).next();
-  return value.isAll || value.items.length >= length ? { edges: value.items, complete: value.isAll } : null;
 }
 
 /** During a large deletion, entities have the values of these computations that will be left. */

@@ -118,6 +118,8 @@ export interface FindQuery extends Find {
   /** Exclusive. */
   readonly after: FindPosition | null;
   readonly length: number;
+  /** While the index is built, the result has what it holds so far, and is partial. */
+  readonly takesPartial?: boolean;
 }
 
 /** The number of entities that such a query finds, counted up to `foundCountMax` + 1. */

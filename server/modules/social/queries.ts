@@ -7,13 +7,13 @@ import type {
 } from '#schema/generated/server.ts';
 import { isQueryCut } from '#server/graph/query/search-words.ts';
 import { planned } from '#server/gateway/context/explain-lists.ts';
-import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/operation/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
 import { followEntities } from '#server/gateway/resolvers/changes.ts';
 import { isPartial, entitiesOf } from '#server/gateway/lists/connections.ts';
 import type { ResolverMap, FieldInfo } from '#server/gateway/resolvers/resolver.ts';
-import { findNear } from '#server/gateway/lists/search.ts';
+import { findPage } from '#server/gateway/lists/search.ts';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 
@@ -56,26 +56,10 @@ function random(
 
 /** The field `search`, without pages. While the index is built, it returns what it finds, marked as partial; other searches fail. */
 function searchUsers(context: OperationContext, { text, first }: QuerySearchArgs): MaybePromise<readonly Entity[]> {
-  const type = 'User';
-  const length = pageLength(first);
-  if (isQueryCut(text, {})) context.markPartial('search');
-  const ids = andThen(context.reader.query({ kind: 'search', type, text, length }), (result) => {
-    if (result.kind !== 'ids') return [];
-    if (result.isPartial === true) {
-      context.markPartial('search');
-      return result.ids;
-    }
-    const missing = length - result.ids.length;
-    if (missing === 0) return result.ids;
-    const isAlone = result.ids.length === 0;
-    const sought = { type, text, where: [], asked: null };
-    return andThen(findNear(context, { ...sought, after: null, length: missing }, { isAlone }), (near) => {
-      if (near.isPartial) context.markPartial('search');
-      return [...result.ids, ...near.places.map(({ id }) => id)];
-    });
+  const [sought, length] = [{ type: 'User', text, where: [], asked: null }, pageLength(first)];
+  const entities = andThen(findPage(context, { ...sought, after: null, length, takesPartial: true }), (page) => {
+    if (page.isPartial || isQueryCut(text, {})) context.markPartial('search');
+    return allOf(page.places.map(({ id }) => context.reader.entity(id)));
   });
-  return andThen(
-    andThen(ids, (found) => entitiesOf(context, found)),
-    (all) => all.filter((entity) => entity !== null),
-  );
+  return andThen(entities, (all) => all.filter((entity) => entity !== null));
 }

@@ -1,61 +1,37 @@
-/** The streams that pass on a part of another one. */
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { quickItems, type LongWork } from '../context/long-work.ts';
+import { quickItems } from '../context/long-work.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { Ends } from './ends.ts';
-import { compareEntries, join, type Entry, type Range, type Stream } from './entries.ts';
+import { compareEntries, join, type Entry, type EntryStream, type Range } from './entries.ts';
 import { Merge } from './merge.ts';
 
-/** The entries of the last lists in the order of time, each end once. Those that fail the conditions of their steps are marked. */
-export function inOrderOfTime(ends: Ends, range: Range, onCut: () => void): Stream {
-  const merged = new Merge(ends, range, onCut);
-  return new Distinct(
-    ends.field.checksEnds ? new Condition(merged, ends.admits, ends.reader.work) : merged,
-    ends,
-    range,
-  );
-}
-
-/** Marks the entries that fail a test: a `where`, the conditions of a step, or `except`. */
-export class Condition implements Stream {
-  readonly #source: Stream;
-  readonly #holds: (entry: Entry) => MaybePromise<boolean>;
-  readonly #work: LongWork;
-
-  constructor(source: Stream, holds: (entry: Entry) => MaybePromise<boolean>, work: LongWork) {
-    this.#source = source;
-    this.#holds = holds;
-    this.#work = work;
-  }
-
-  *next(count: number): Waiting<readonly Entry[] | null> {
-    const entries = yield* this.#source.next(count);
-    if (entries === null) return null;
-    const results = yield* waitFor(
-      this.#work.map(entries, (entry) => !entry.isOut && this.#holds(entry), quickItems / 4),
-    );
-    for (const [nth, entry] of entries.entries()) entry.isOut = results[nth] !== true;
-    return entries;
-  }
-}
-
-/** Makes one entry of all at a position, and leaves out those whose end has a newer one. */
-class Distinct implements Stream {
-  readonly #source: Stream;
+/**
+ * The entries of the last lists in the order of time. It makes one entry of all at a position, and leaves out those whose end has a newer one.
+ * Those that fail the conditions of their steps are marked.
+ */
+export class Distinct implements EntryStream {
+  readonly #merge: Merge;
   readonly #ends: Ends;
   readonly #range: Range;
   /** Newest first: the ends that were returned. */
   readonly #returned = new Set<EntityId>();
 
-  constructor(source: Stream, ends: Ends, range: Range) {
-    this.#source = source;
+  constructor(ends: Ends, range: Range, onCut: () => void) {
+    this.#merge = new Merge(ends, range, onCut);
     this.#ends = ends;
     this.#range = range;
   }
 
-  *next(count: number): Waiting<readonly Entry[] | null> {
-    const merged = yield* this.#source.next(count);
-    if (merged === null) return null;
+  get hasEnded(): boolean {
+    return this.#merge.hasEnded;
+  }
+
+  *next(count: number): Waiting<readonly Entry[]> {
+    const [merged, { admits, field, reader }] = [yield* this.#merge.next(count), this.#ends];
+    if (field.checksEnds) {
+      const areMet = yield* waitFor(reader.work.map(merged, admits, quickItems / 4));
+      merged.forEach((entry, nth) => (entry.isOut = areMet[nth] !== true));
+    }
     const entries = this.#byPosition(merged);
     if (!this.#ends.mayOverlap) return entries;
     const { sign, start, until } = this.#range;
