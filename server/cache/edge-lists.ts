@@ -6,7 +6,7 @@ import { noProperties, propertiesJson, withProperties } from '#server/graph/payl
 import { spanOfPage, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { findEdge, finderWordsFor, resetFinder } from './edge-finder.ts';
 import { notShared, ownProperties, SharedProperties } from './edge-properties.ts';
-import { countAt, PackedEdges, tagsMax, widthFor, widths, wordsFor, type EdgeNumbers } from './packed-edges.ts';
+import { PackedEdges, tagsMax, widthFor, widths, wordsFor, type EdgeNumbers } from './packed-edges.ts';
 import type { PageReader, PageWriter } from './record-page.ts';
 import { noAddress, offsetOf, Slabs, type Addresses } from './slabs.ts';
 
@@ -32,6 +32,7 @@ export class EdgeLists {
   readonly #addresses: Addresses;
   readonly #slabs: Slabs;
   readonly #shared = new SharedProperties(tagsMax);
+  readonly #view = new PackedEdges(noEdges, 0);
   /** Made when it is first needed, since most apps have none. */
   #ownIfAny: ReturnType<typeof ownProperties> | null = null;
 
@@ -97,8 +98,7 @@ export class EdgeLists {
   }
 
   length(list: number): number {
-    const address = this.#addresses.addressOf(list);
-    return address === noAddress ? 0 : countAt(this.#slabs.wordsAt(address), offsetOf(address));
+    return this.#get(list).count;
   }
 
   head(owner: Owner, list: number, length: number): Association[] {
@@ -196,10 +196,11 @@ export class EdgeLists {
     return (this.#ownIfAny ??= ownProperties());
   }
 
+  /** Each call moves the same view, since a page reads hundreds of lists. */
   #get(list: number): PackedEdges {
     const address = this.#addresses.addressOf(list);
     const words = address === noAddress ? noEdges : this.#slabs.wordsAt(address);
-    const packed = new PackedEdges(words, offsetOf(address));
+    const packed = this.#view.moveTo(words, offsetOf(address));
     assert(packed.count > 0 || address === noAddress, 'a freed list is read');
     return packed;
   }

@@ -35,18 +35,24 @@ export interface EdgeNumbers {
  */
 export class PackedEdges {
   // With `declare`, the fields are not first set to undefined, and V8 knows their types.
-  declare readonly words: Int32Array;
+  declare words: Int32Array;
   /** Where the oldest edge begins. */
-  declare readonly start: number;
-  declare readonly count: number;
-  declare readonly width: number;
+  declare start: number;
+  declare count: number;
+  declare width: number;
 
   constructor(words: Int32Array, offset: number) {
+    this.moveTo(words, offset);
+  }
+
+  /** Makes it the view of another block. */
+  moveTo(words: Int32Array, offset: number): this {
     const head = words[offset] ?? 0;
     this.words = words;
     this.count = head >> 3;
     this.width = head & 7;
     this.start = offset + headWordsFor(head & 7);
+    return this;
   }
 
   /** Writes the head of a block, and leaves its edges as they are. */
@@ -192,11 +198,6 @@ export function wordsFor(count: number, width: number): number {
 
 function joined(low: number, high: number): number {
   return (low >>> 0) + high * twoTo32;
-}
-
-/** How many edges the block at this offset has. */
-export function countAt(words: Int32Array, offset: number): number {
-  return (words[offset] ?? 0) >> 3;
 }
 
 function headWordsFor(width: number): number {
