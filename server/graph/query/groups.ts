@@ -11,16 +11,10 @@ export type GroupKey = Grouping['by'][number];
 /** The value of a property in its index, or the end of a single association. That is null if there is none. */
 export type GroupCell = string | EntityId | null;
 
-/** The groups that have the same first values. */
-interface Branch {
-  next: Map<GroupCell, Branch> | null;
-  tally: Tally | null;
-}
-
 export class Groups {
   readonly #grouping: Grouping;
   readonly #tallies: Tally[] = [];
-  readonly #root: Branch = { next: null, tally: null };
+  readonly #root = new Tally([]);
   /** Many entities have the same number, which is parsed only once. */
   #numbers: Map<string, number> | undefined;
 
@@ -35,10 +29,12 @@ export class Groups {
     const added = of === null ? null : cellsOf(of);
     const sorting = sumOf === null || sumOf === of ? null : cellsOf(sumOf);
     return (id, entry) => {
-      const tally = this.#tallyOf(id, entry, grouping);
+      let tally = this.#root;
+      for (const cellOf of grouping) tally = tally.within(cellOf(entry));
+      if (tally.count === 0) this.#tallies.push(tally);
       const value = added === null ? absentValue : String(added(entry));
       tally.add(id, value, this.#numberIn(value));
-      if (sorting !== null) tally.sorting.add(this.#numberIn(String(sorting(entry))));
+      if (sorting !== null) (tally.sorting ??= new Sum()).add(this.#numberIn(String(sorting(entry))));
     };
   }
 
@@ -46,29 +42,11 @@ export class Groups {
   sorted(): readonly Group[] {
     const { of, order = largestFirst, length } = this.#grouping;
     const sign = order.isDescending ? -1 : 1;
-    const rows = this.#tallies.map((tally) => {
-      const { present, total } = order.sumOf === of ? tally.sum : tally.sorting;
-      return { group: tally.group(), sum: present === 0 ? absentValue : sortableNumber(total) };
-    });
-    rows.sort(({ group: one, sum }, { group: other, sum: otherSum }) => {
-      const byNumber =
-        order.sumOf === null ? sign * (one.count - other.count) : compareInDirection(order, sum, otherSum);
-      return byNumber || compareKeys(one, other);
-    });
-    return rows.slice(0, length).map(({ group }) => group);
-  }
-
-  #tallyOf<Entry>(id: EntityId, entry: Entry, grouping: readonly ((entry: Entry) => GroupCell)[]): Tally {
-    let branch = this.#root;
-    const cells = grouping.map((cellOf) => cellOf(entry));
-    for (const cell of cells) {
-      const next = (branch.next ??= new Map<GroupCell, Branch>());
-      const known = next.get(cell);
-      branch = known ?? { next: null, tally: null };
-      if (known === undefined) next.set(cell, branch);
-    }
-    if (branch.tally === null) this.#tallies.push((branch.tally = new Tally(cells.map(valueOfCell), id)));
-    return branch.tally;
+    const sumOf = (tally: Tally): string => (order.sumOf === of ? tally.sum : tally.sorting)?.sortable ?? absentValue;
+    const byNumber = (one: Tally, other: Tally): number =>
+      order.sumOf === null ? sign * (one.count - other.count) : compareInDirection(order, sumOf(one), sumOf(other));
+    this.#tallies.sort((one, other) => byNumber(one, other) || compareKeys(one.values, other.values));
+    return this.#tallies.slice(0, length).map((tally) => tally.group());
   }
 
   #numberIn(value: string): number | null {
@@ -79,45 +57,53 @@ export class Groups {
   }
 }
 
-function valueOfCell(cell: GroupCell): string {
-  return typeof cell === 'string' ? cell : endValue(cell);
+function compareKeys(one: readonly string[], other: readonly string[]): number {
+  let order = 0;
+  for (let nth = 0; order === 0 && nth < one.length; nth++) order = compareValues(one[nth] ?? '', other[nth] ?? '');
+  return order;
 }
 
-function compareKeys(one: Group, other: Group): number {
-  return one.values.reduce((order, value, nth) => order || compareValues(value, other.values[nth] ?? ''), 0);
-}
-
-/** The numbers of one group. */
+/** The numbers of one group. If it has only the first values, it leads to the groups that begin with them. */
 class Tally {
-  readonly sum = new Sum();
+  readonly values: readonly string[];
+  count = 0;
+  sum: Sum | null = null;
   /** Of the property by whose sum the groups are sorted, if that is another one. */
-  readonly sorting = new Sum();
-  readonly #values: readonly string[];
-  #example: EntityId;
-  #count = 0;
+  sorting: Sum | null = null;
+  #next: Map<GroupCell, Tally> | null = null;
+  #example = 0 as EntityId;
   #least: string | null = null;
   #greatest: string | null = null;
 
-  constructor(values: readonly string[], example: EntityId) {
-    this.#values = values;
-    this.#example = example;
+  constructor(values: readonly string[]) {
+    this.values = values;
+  }
+
+  within(cell: GroupCell): Tally {
+    let tally = (this.#next ??= new Map<GroupCell, Tally>()).get(cell);
+    if (tally === undefined)
+      this.#next.set(cell, (tally = new Tally(this.values.concat(typeof cell === 'string' ? cell : endValue(cell)))));
+    return tally;
   }
 
   add(id: EntityId, value: string, number: number | null): void {
-    this.#count += 1;
-    if (id < this.#example) this.#example = id;
+    if (this.count++ === 0 || id < this.#example) this.#example = id;
     if (number === null) return;
     if (this.#least === null || value < this.#least) this.#least = value;
     if (this.#greatest === null || value > this.#greatest) this.#greatest = value;
-    this.sum.add(number);
+    (this.sum ??= new Sum()).add(number);
   }
 
   group(): Group {
-    const [{ present, total }, least, greatest] = [this.sum, this.#least, this.#greatest];
-    const mayOverflow = [least, greatest].some((each) => each !== null && !Number.isFinite(present * numberOf(each)));
-    const sum = mayOverflow ? Infinity : total;
-    return { values: this.#values, example: this.#example, count: this.#count, present, sum, least, greatest };
+    const { present, total } = this.sum ?? { present: 0, total: 0 };
+    const sum = mayOverflow(present, this.#least) || mayOverflow(present, this.#greatest) ? Infinity : total;
+    const { values, count } = this;
+    return { values, example: this.#example, count, present, sum, least: this.#least, greatest: this.#greatest };
   }
+}
+
+function mayOverflow(count: number, value: string | null): boolean {
+  return value !== null && !Number.isFinite(count * numberOf(value));
 }
 
 /** The Kahan-Babuška summation, as in SQLite. */
@@ -127,6 +113,12 @@ class Sum {
   #sum = 0;
   /** What rounding has lost of the sum. */
   #lost = 0;
+  #sortable: string | undefined;
+
+  /** Read it only after the last value was added. */
+  get sortable(): string {
+    return (this.#sortable ??= this.present === 0 ? absentValue : sortableNumber(this.total));
+  }
 
   get total(): number {
     return Number.isFinite(this.#sum) ? this.#sum + this.#lost : this.#sum;
