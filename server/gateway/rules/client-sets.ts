@@ -2,7 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { ListEnds } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { RuleReader } from './scanned-reader.ts';
 import { inverseOf, type SchemaHistory } from './schema-history.ts';
 
@@ -12,6 +12,11 @@ const ownListLengths = new Map([
   [bound(16, { small: 3 }), 1_024],
   [128, 8_192],
 ]);
+
+/** Searching this many ids takes about as long as adding one to a `Set`. */
+const searchedMax = bound(256, { small: 1 });
+
+type Ids = ReadonlySet<EntityId> | readonly EntityId[];
 
 export interface ClientSetsOptions {
   readonly reader: RuleReader;
@@ -28,7 +33,7 @@ export class ClientSets {
   readonly #options: ClientSetsOptions;
   readonly #client: EntityId;
   /** A number: this many single associations were looked up instead. */
-  readonly #sets = new Map<AssociationType, ReadonlySet<EntityId> | number>();
+  readonly #sets = new Map<AssociationType, Ids | number>();
   readonly #inverseOf = (type: AssociationType) => inverseOfOneType(type, this.#options);
 
   /** Rules and conditions get the same sets if they have the same reader. */
@@ -48,14 +53,22 @@ export class ClientSets {
 
   /** Whether a stored association leads from the entity to the client. Undefined: look it up. */
   hasEdge(from: EntityId, type: AssociationType): boolean | undefined {
-    return this.#leadingTo(type)?.has(from) ?? this.#byInverse(from, type);
+    return isAmong(this.#leadingTo(type), from) ?? this.#byInverse(from, type);
   }
 
   /** As `hasEdge`, for a caller that can wait and has many entities to check. It loads the client's list. */
   loadHasEdge(from: EntityId, type: AssociationType): MaybePromise<boolean | undefined> {
-    const set = this.#loadLeadingTo(type);
-    if (isPromise(set)) return andThen(set, (loaded) => loaded?.has(from));
-    return set?.has(from) ?? this.#byInverse(from, type);
+    const known = this.#sets.get(type);
+    const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
+    const set = this.#leadingTo(type);
+    const inverse = set !== null || length === undefined ? null : this.#inverseOf(type);
+    if (inverse === null || length === undefined) return isAmong(set, from) ?? this.#byInverse(from, type);
+    const ends = this.#options.reader.ends(this.#client, inverse, length);
+    return andThen(ends, this.#isAmongLoaded.bind(this, from, type));
+  }
+
+  #isAmongLoaded(from: EntityId, type: AssociationType, ends: ListEnds): boolean | undefined {
+    return isAmong(this.#keep(type, ends), from) ?? this.#byInverse(from, type);
   }
 
   #byInverse(from: EntityId, type: AssociationType): boolean | undefined {
@@ -63,7 +76,7 @@ export class ClientSets {
   }
 
   /** Null: the client's list is not cached, is not worth reading, or not yet. */
-  #leadingTo(type: AssociationType): ReadonlySet<EntityId> | null {
+  #leadingTo(type: AssociationType): Ids | null {
     const known = this.#sets.get(type) ?? 0;
     if (typeof known !== 'number') return known;
     this.#sets.set(type, known + 1);
@@ -73,20 +86,16 @@ export class ClientSets {
     return this.#keep(type, this.#options.reader.endsIfCached?.(this.#client, inverse, length));
   }
 
-  #loadLeadingTo(type: AssociationType): MaybePromise<ReadonlySet<EntityId> | null> {
-    const known = this.#sets.get(type);
-    const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
-    const [set, inverse] = [this.#leadingTo(type), length === undefined ? null : inverseOfOneType(type, this.#options)];
-    if (set !== null || length === undefined || inverse === null) return set;
-    return andThen(this.#options.reader.ends(this.#client, inverse, length), (ends) => this.#keep(type, ends));
-  }
-
-  #keep(type: AssociationType, ends: ListEnds | undefined): ReadonlySet<EntityId> | null {
+  #keep(type: AssociationType, ends: ListEnds | undefined): Ids | null {
     if (ends?.complete !== true) return null;
-    const all = new Set(ends.ids);
+    const all = ends.ids.length > searchedMax ? new Set(ends.ids) : ends.ids;
     this.#sets.set(type, all);
     return all;
   }
+}
+
+function isAmong(ids: Ids | null, id: EntityId): boolean | undefined {
+  return ids === null ? undefined : 'has' in ids ? ids.has(id) : ids.includes(id);
 }
 
 /** The inverse, if it finds all entities that lead to the client, and none of other types. */

@@ -74,11 +74,11 @@ export class ScannedReader implements ScannedGraph {
 
   /** Whether an entity is known to meet the conditions. */
   holdsFor(id: EntityId, where: Conditions): MaybePromise<boolean> {
-    return where.length === 0 || this.#decideAt(id, where);
+    return where.length === 0 || this.#decide(this.#holdsFor, false, id, where);
   }
 
-  #decideAt(id: EntityId, where: Conditions): MaybePromise<boolean> {
-    return this.decide(() => this.#inRun.scan.holdsFor(id, where), false);
+  #holdsFor(id: EntityId, where: Conditions): Truth {
+    return this.#inRun.scan.holdsFor(id, where);
   }
 
   /** The same for an entity that is loaded already. */
@@ -93,28 +93,43 @@ export class ScannedReader implements ScannedGraph {
 
   /** Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if it depends on `lostProperties`. */
   decide<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
-    const { work } = this.#reader;
+    return this.#decide(attempt, ifUnknown, null, null);
+  }
+
+  /** The arguments of the attempt are passed along, since a closure would take memory for every entity. */
+  #decide<At, Asked, Decision>(
+    attempt: (this: this, at: At, asked: Asked) => Decision | undefined,
+    ifUnknown: Decision,
+    at: At,
+    asked: Asked,
+  ): MaybePromise<Decision> {
     // Reading the clock takes longer than most decisions.
-    if (this.#meter.steps++ < stepsPerClockReading && !work.isWaiting) return this.#decideNow(attempt, ifUnknown);
-    return this.#decideInSlice(attempt, ifUnknown);
+    if (this.#meter.steps++ >= stepsPerClockReading || this.#reader.work.isWaiting)
+      return this.#decideInSlice(attempt.bind(this, at, asked), ifUnknown);
+    return this.#decideNow(attempt, ifUnknown, at, asked);
   }
 
   #decideInSlice<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
     return this.#reader.work.step(() => {
       this.#meter.steps = 0;
-      return this.#decideNow(attempt, ifUnknown);
+      return this.#decideNow(attempt, ifUnknown, null, null);
     });
   }
 
-  #decideNow<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
+  #decideNow<At, Asked, Decision>(
+    attempt: (this: this, at: At, asked: Asked) => Decision | undefined,
+    ifUnknown: Decision,
+    at: At,
+    asked: Asked,
+  ): MaybePromise<Decision> {
     // The search of a list is an attempt within another one.
     const outerLoading = this.#loading;
     const outerLookups = this.#lookups;
     this.#loading = null;
     this.#lookups = 0;
     try {
-      const decision = attempt();
-      return decision === undefined ? this.#decideWhenLoaded(attempt, ifUnknown) : decision;
+      const decision = attempt.call(this, at, asked);
+      return decision === undefined ? this.#decideWhenLoaded(attempt.bind(this, at, asked), ifUnknown) : decision;
     } finally {
       this.#loading = outerLoading;
       this.#lookups = outerLookups;
