@@ -174,6 +174,10 @@ export class ScannedReader implements ScannedGraph {
     return this.#lookedUp(this.#reader.list(from, type, length));
   }
 
+  ends(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined {
+    return this.#lookedUp(this.#reader.ends(from, type, length))?.ids;
+  }
+
   newest(from: EntityId, type: AssociationType): EntityId | null | undefined {
     return this.#lookedUp(this.#reader.newest(from, type, 'to'));
   }

@@ -6,6 +6,8 @@ import type { Condition, Conditions, IndexedList } from './indexed-query.ts';
 
 interface Lists {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
+  /** The same as ids, which are faster to read. */
+  ends?(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined;
   /** Spares reading a list that is too long. */
   cachedCount?(list: IndexedList): number | undefined;
 }
@@ -30,10 +32,14 @@ export function reverseLookup(
   const { inverse } = start;
   const leadingTo = (from: EntityId) => {
     const count = source.graph.cachedCount?.({ from, association: inverse }) ?? lengthMax;
-    return count > lengthMax ? null : source.graph.list(from, inverse, count + 1)?.edges.map(({ to }) => to);
+    return count > lengthMax ? null : endsIn(source.graph, from, inverse, count + 1);
   };
   const ends = reverseLookup(start.where, source, lengthMax);
   return ends && united(ends, leadingTo, lengthMax);
+}
+
+function endsIn(graph: Lists, from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined {
+  return graph.ends ? graph.ends(from, type, length) : graph.list(from, type, length)?.edges.map(({ to }) => to);
 }
 
 /** It goes on past a part that is not known, so that all missing lists are loaded together. */

@@ -34,6 +34,8 @@ export interface ScannedGraph extends Meter {
   entity(id: EntityId): Entity | null | undefined;
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
+  /** Their ends, if these are faster to read. */
+  ends?(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   /** The end of the newest edge. Null if the list is empty. */
   newest(from: EntityId, type: AssociationType): EntityId | null | undefined;
@@ -64,6 +66,8 @@ const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 const headLength = bound(16, { small: 1 });
 /** If both a list and the reverse lookup are longer than was tried, the next try reads this many times as much. */
 const growth = 8;
+/** Up to this many entries are looked up in a list one by one. For more, a list that is at most `growth` times longer is read as ids. */
+const lookedUpMax = bound(4, { small: 1 });
 
 type AskedValue = Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>;
 
@@ -117,6 +121,9 @@ interface Candidate {
   values: KnownValue | null;
 }
 
+/** An entry of a list: its edge, or only the end of that. */
+type Listed = Association | EntityId;
+
 interface KnownValue {
   readonly key: string;
   readonly value: string;
@@ -142,6 +149,8 @@ interface ReverseLookup {
   checked: number;
   /** Those that may be in the list of an entity. Null: they are not found yet. */
   entriesOf: ((owner: EntityId) => readonly EntityId[]) | null;
+  /** All entries, if they are many and each may be in any list. */
+  all?: ReadonlySet<EntityId>;
 }
 
 export interface ScanOptions {
@@ -335,11 +344,13 @@ class ListSearch {
   readonly #condition: AssociatedCondition;
   readonly #checkEnd: Check;
   readonly #key: NamedKey | undefined;
+  readonly #needsEdges: boolean;
 
   constructor(condition: AssociatedCondition) {
     this.#condition = condition;
     this.#checkEnd = checkOfAll(condition.where);
     this.#key = namedKey(condition);
+    this.#needsEdges = condition.where.some(isAboutEdge);
   }
 
   check(): Check {
@@ -361,7 +372,7 @@ class ListSearch {
       const prefix = graph.list(from, association, 1);
       return prefix && (prefix.edges[0] ?? null);
     };
-    if (where.some(isAboutEdge)) return ({ id }, source) => this.#isMatch(newestEdge(id, source.graph), source);
+    if (this.#needsEdges) return ({ id }, source) => this.#isMatch(newestEdge(id, source.graph), source);
     const isEnough = where.length === 0 && this.#condition.inverse !== null;
     const isRemembered = leafConditions(where).some(({ kind }) => kind !== 'ids');
     return ({ id }, source) => {
@@ -387,7 +398,7 @@ class ListSearch {
   }
 
   #searchShorterSide(from: EntityId, source: Source): Truth {
-    const way = source.reverseLookups?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
+    const way: ReverseLookup = source.reverseLookups?.get(this) ?? { exceeds: 0, checked: 0, entriesOf: null };
     source.reverseLookups?.set(this, way);
     const lengthMax = prefersDatabase(source.graph) ? beforeDatabaseMax : associatedMax;
     const longer = (length: number): number => Math.min(growth * length, lengthMax);
@@ -396,15 +407,36 @@ class ListSearch {
       const worth = way.checked > longer(way.exceeds) ? Math.max(length, longer(way.exceeds)) : length;
       if (way.entriesOf === null && way.exceeds < worth && !this.#goBack(way, worth, source)) return undefined;
       const entries = way.entriesOf?.(from);
-      if (entries !== undefined && entries.length <= length) return this.#hasOneOf(from, entries, source);
-      if (length === lengthMax) return this.#search(from, length, source);
-      const edges = source.graph.list(from, this.#condition.association, length + 1)?.edges;
-      if (edges === undefined) return undefined;
-      if (edges.length > length) continue;
-      const isMet = this.#hasMatch(from, edges, source);
-      if (isMet !== undefined) way.checked += edges.length;
-      return isMet;
+      const isShorter = entries !== undefined && entries.length <= length;
+      if (isShorter && way.all === undefined) return this.#hasOneOf(from, entries, source);
+      if (!isShorter && length === lengthMax) return this.#search(from, length, source);
+      const listedMax = isShorter ? Math.min(growth * entries.length, lengthMax) : length;
+      const listed = this.#listed(from, listedMax + 1, source);
+      if (listed === undefined) return undefined;
+      if (listed.length <= listedMax) return this.#hasMatchAmong(from, listed, way, source);
+      if (isShorter) return this.#hasOneOf(from, entries, source);
     }
+  }
+
+  /** At least the newest `length` entries of a list, or all. */
+  #listed(from: EntityId, length: number, { graph }: Source): readonly Listed[] | undefined {
+    const { association } = this.#condition;
+    if (graph.ends && !this.#needsEdges) return graph.ends(from, association, length);
+    return graph.list(from, association, length)?.edges;
+  }
+
+  /** For "a friend of mine is among Bob's friends", it intersects the two lists, and checks only what both have. */
+  #hasMatchAmong(from: EntityId, listed: readonly Listed[], way: ReverseLookup, source: Source): Truth {
+    const { all } = way;
+    if (all !== undefined)
+      return this.#hasOneOf(
+        from,
+        listed.filter((each): each is EntityId => typeof each === 'number' && all.has(each)),
+        source,
+      );
+    const isMet = this.#hasMatch(from, listed, source);
+    if (isMet !== undefined) way.checked += listed.length;
+    return isMet;
   }
 
   /** Notes in `way` what it finds. Returns false if values are missing. */
@@ -415,6 +447,7 @@ class ListSearch {
     if (!entries) return entries === null;
     if (inverse === null || source.declarations.associations?.get(inverse)?.single !== true) {
       way.entriesOf = () => entries;
+      if (entries.length > lookedUpMax && source.graph.ends && !this.#needsEdges) way.all = new Set(entries);
       return true;
     }
     // Each entry tells to which list it belongs, unless its single association was a list before.
@@ -471,10 +504,10 @@ class ListSearch {
     return graph.askDatabase(from, condition);
   }
 
-  #hasMatch(from: EntityId, edges: readonly Association[], source: Source): Truth {
+  #hasMatch(from: EntityId, listed: readonly Listed[], source: Source): Truth {
     return this.#someInParts(
-      edges,
-      (edge) => this.#isMatch(edge, source),
+      listed,
+      (each) => (typeof each === 'number' ? this.#isMatchAt(each, null, source) : this.#isMatch(each, source)),
       (_, start) => `${from} ${start}`,
       source,
     );
