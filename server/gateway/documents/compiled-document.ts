@@ -15,6 +15,8 @@ export class CompiledDocument {
   readonly node: DocumentNode;
   /** Whether it contains `@defer` at all. */
   readonly mayDefer: boolean;
+  /** The names of all fields that it selects, of whatever type. */
+  readonly fieldNames = new Set<string>();
   /** Requests keep a document in memory, also if it is not cached. */
   readonly memory: DocumentMemory;
   readonly #operations = new Map<OperationDefinitionNode, CompiledOperation>();
@@ -25,7 +27,10 @@ export class CompiledDocument {
     this.node = node;
     this.memory = memory;
     let mayDefer = false;
-    visit(node, { [Kind.DIRECTIVE]: ({ name }) => void (mayDefer ||= name.value === 'defer') });
+    visit(node, {
+      [Kind.DIRECTIVE]: ({ name }) => void (mayDefer ||= name.value === 'defer'),
+      [Kind.FIELD]: ({ name }) => void this.fieldNames.add(name.value),
+    });
     this.mayDefer = mayDefer;
   }
 

@@ -307,6 +307,7 @@ export class OperationExecutor {
       request,
       keyOf,
       plans,
+      fieldNames: operation.type === OperationTypeNode.QUERY ? operation.document.fieldNames : undefined,
       idsCache: usesParts ? new SharedIds(responseCache, reader, session) : undefined,
     });
     const start = (): MaybePromise<ExecutionResult> => {

@@ -91,6 +91,8 @@ interface ContextOptions {
   readonly request: RequestDetails;
   readonly plans?: ExplainedLists | null;
   readonly idsCache?: IdsCache | undefined;
+  /** See `AuthorizerOptions`. */
+  readonly fieldNames?: ReadonlySet<string> | undefined;
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
 }
@@ -152,9 +154,9 @@ export class OperationContext {
   }
 
   #seenBy(actor: Actor | undefined): Reader | VisibleGraph {
-    const { reader, service } = this.#options;
+    const { reader, service, fieldNames } = this.#options;
     if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
-    const options = { actor, reader, declarations: this.#inForce, history: service };
+    const options = { actor, reader, declarations: this.#inForce, history: service, fieldNames };
     return this.plans === null ? new RecordingGraph(options) : new ExplainGraph(options, this.plans);
   }
 

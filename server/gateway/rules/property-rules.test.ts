@@ -1,8 +1,9 @@
 // Goal: nothing tells a client the value of a property that it may not read. Method: Ada and Bob ask the same of a node in memory, where each may
 // read only their own account.
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { printType } from 'graphql';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
+import { ReadAuthorizer } from './read-authorizer.ts';
 
 const served = schemaWith(`
   "A person."
@@ -124,4 +125,22 @@ test('who may not read it may not change it', async () => {
   expect(errors.map(({ message }) => message)).toEqual([
     expect.stringMatching(/^you may not change the account of Person \w+, which you may not read/),
   ]);
+});
+
+test.each([
+  ['{ handle }', { handle: 'ada' }, false],
+  ['{ ... on Person { own: diary } }', { own: 'dear' }, true],
+  ['{ properties }', { properties: { handle: 'ada', diary: 'dear' } }, true],
+])('its rule is decided only if the query can show it: %s', async (selection, shown, isDecided) => {
+  gateway = new TestGateway(
+    schemaWith(`type Person @entity(key: "handle", plural: "people") @subject @access(read: ["everybody"]) {
+      handle: String!
+      diary: String @access(read: ["self"])
+    }`),
+  );
+  await gateway.data('mutation { createPerson(input: { handle: "ada", diary: "dear" }) { __typename } }');
+  gateway.subject = 'ada';
+  using allows = vi.spyOn(ReadAuthorizer.prototype, 'allows');
+  expect(await gateway.data(`{ people { nodes ${selection} } }`)).toEqual({ people: { nodes: [shown] } });
+  expect(allows.mock.calls.length > 0).toBe(isDecided);
 });

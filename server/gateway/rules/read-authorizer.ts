@@ -29,6 +29,8 @@ export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly history: SchemaHistory;
   /** Collects the plans of lists, if the request asks for them. */
   readonly plans?: ExplainedLists;
+  /** All fields that the query selects. A property that it cannot show is hidden without deciding its rule. */
+  readonly fieldNames?: ReadonlySet<string> | undefined;
 }
 
 /** Decides what rules allow a client. Nothing else in a `VisibleGraph` knows who the client is. */

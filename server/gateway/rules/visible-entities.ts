@@ -8,7 +8,10 @@ import { propertyName } from '#server/graph/schema-names.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { policyOf } from '../context/run-policy.ts';
 import { RunMemo, type MemoReader } from '../context/run-memo.ts';
-import type { ReadAuthorizer, VisibleEntity } from './read-authorizer.ts';
+import type { AuthorizerOptions, ReadAuthorizer, VisibleEntity } from './read-authorizer.ts';
+
+/** These fields tell of properties that the query does not name. */
+const fieldsOfAllProperties = ['properties', 'unreadable'];
 
 /** The same text for entities of a type of which the same properties are hidden. */
 export function unreadableOf({ unreadable }: VisibleEntity): string {
@@ -18,6 +21,7 @@ export function unreadableOf({ unreadable }: VisibleEntity): string {
 /** Which entities and properties a client may read. It asks about each entity once in each run of an operation. */
 export class VisibleEntities {
   readonly #reader: MemoReader;
+  readonly #fieldNames: ReadonlySet<string> | undefined;
   readonly #rights: ReadRights;
   readonly #authorizer: Pick<ReadAuthorizer, 'allows'>;
   readonly #decisions: RunMemo<EntityId, boolean>;
@@ -25,8 +29,13 @@ export class VisibleEntities {
   readonly #allowed: RunMemo<EntityId, EntityType>;
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
 
-  constructor(reader: MemoReader, rights: ReadRights, authorizer: Pick<ReadAuthorizer, 'allows'>) {
+  constructor(
+    { reader, fieldNames }: AuthorizerOptions,
+    rights: ReadRights,
+    authorizer: Pick<ReadAuthorizer, 'allows'>,
+  ) {
     this.#reader = reader;
+    this.#fieldNames = fieldsOfAllProperties.some((name) => fieldNames?.has(name)) ? undefined : fieldNames;
     this.#rights = rights;
     this.#authorizer = authorizer;
     this.#decisions = new RunMemo(reader);
@@ -71,12 +80,18 @@ export class VisibleEntities {
   /** The entity without the properties that the client may not read. */
   #withoutHidden(entity: Entity, guarded: readonly GuardedProperty[]): MaybePromise<VisibleEntity> {
     return this.#readable.get(entity.id, () =>
-      andThen(allOf(guarded.map(({ rule }) => this.#authorizer.allows(rule, entity.id))), (isAllowed) =>
+      andThen(allOf(guarded.map((each) => this.#shows(each, entity.id))), (isAllowed) =>
         isAllowed.includes(false)
           ? without(entity, isAllowed.includes(true) ? guarded.filter((_, nth) => !isAllowed[nth]) : guarded)
           : entity,
       ),
     );
+  }
+
+  /** A list of names need not decide who may read each person's address. */
+  #shows({ property, rule, isFoundBy }: GuardedProperty, id: EntityId): MaybePromise<boolean> {
+    const isNeeded = isFoundBy || this.#fieldNames?.has(propertyName(property)) !== false;
+    return isNeeded && this.#authorizer.allows(rule, id);
   }
 }
 

@@ -44,7 +44,7 @@ export class VisibleGraph implements GraphReader {
     this.#rights = rightsOf(declarations);
     this.#authorizer = authorizer;
     this.#counts = options.plans ? null : new Map();
-    this.#entities = new VisibleEntities(reader, this.#rights, {
+    this.#entities = new VisibleEntities(options, this.#rights, {
       // A list that was read as ids may have decided the rule already.
       allows: (rule, at) => this.#outcomes.get(rule)?.known(at) ?? authorizer.allows(rule, at),
     });

@@ -58,6 +58,8 @@ export interface GuardedProperty {
   readonly rule: Rule;
   /** The keys of its indexes. */
   readonly indexes: readonly string[];
+  /** It has an index or is unique, so an argument can ask about it. */
+  readonly isFoundBy: boolean;
 }
 
 const unknownList: ListRules = {
@@ -90,10 +92,17 @@ export class ReadRights {
     const { entities, associations, rules } = declarations;
     this.#entities = entities;
     this.#rules = new Map([...entities.keys()].map((type) => [type, rules?.types.get(type)?.read ?? noRule]));
-    for (const { type, properties } of entities.values()) {
+    for (const { type, properties, key, keyBefore, unique = [], combinations = [] } of entities.values()) {
+      const keys = [
+        key,
+        keyBefore,
+        ...unique,
+        ...combinations.flatMap((each) => each.properties.map(({ name }) => name)),
+      ];
       const guarded = [...properties.values()].flatMap((property) => {
         const rule = rules?.properties.get(type)?.get(property.name)?.read ?? noRule;
-        return isOpen(rule) ? [] : { property, rule, indexes: formsOf(property).map(({ key }) => key) };
+        const isFoundBy = property.isIndexed === true || keys.includes(property.name);
+        return isOpen(rule) ? [] : { property, rule, indexes: formsOf(property).map((form) => form.key), isFoundBy };
       });
       if (guarded.length > 0) this.#guarded.set(type, guarded);
     }
