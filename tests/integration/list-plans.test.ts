@@ -135,8 +135,9 @@ test('a plan names the sources that were tried, in their order', async () => {
   expect(await tried(`${project} members(where: { id: { isMe: true } })`)).toEqual(['named']);
   expect(await tried(`${project} notes(orderBy: { text: ASC })`)).toEqual(['all']);
   expect(await tried(`${project} issues(orderBy: { points: ASC })`)).toEqual(['query']);
-  expect(await tried(`${person} work(where: { points: { lt: 4 } })`)).toEqual(['head']);
-  expect(await tried(`${person} work(where: { points: { gt: 4 } })`)).toEqual(['head', 'query']);
+  expect(await tried(`${person} work(where: { points: { lt: 4 } })`)).toEqual(['query']);
+  expect(await tried(`${person} work(where: { not: { points: { eq: 4 } } })`)).toEqual(['head']);
+  expect(await tried(`${person} work(where: { not: { points: { lt: 5 } } })`)).toEqual(['head', 'query']);
 });
 
 test('a whole list is counted under rules in one way, also if it is sorted', async () => {

@@ -211,10 +211,12 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const ends = yield* waitFor(walk.ends());
     const asked = { walk, ends, order, where, sign, since, until, isReadable: this.#seen?.isReadable ?? isTrue };
     const names = namingCondition(asked) === undefined ? null : 'entries';
-    // In the order of time, the head comes first whatever the lengths are.
-    const queries = this.isSorted && names === null ? yield* queriesOf(asked) : undefined;
+    // Several lists are merged whatever their lengths are. A single one is read as an ordinary list is.
+    const selects = ends.listCount === 1 && (ends.field.checksEnds || where.some(({ kind }) => kind !== 'not'));
+    const queries = names === null && (this.isSorted || selects) ? yield* queriesOf(asked) : undefined;
     const { length = 0, work = 'conditions' } = queries ?? {};
-    const plan = planOf({ wanted: this.isSorted ? 'all' : 'head', names, length, work, isDense: true });
+    const isDense = length <= wholeLengths[work];
+    const plan = planOf({ wanted: this.isSorted ? 'all' : 'head', names, length, work, isDense });
     const fill = new PageFill(noStream, (entries) => waitFor(this.#passing(asked, entries)), checkedMax);
     return yield* this.#findMore(wanted, { asked, start, fill, sources: [...plan], queries });
   }
