@@ -33,6 +33,7 @@ const queries = [
   `posts(first: 2, orderBy: { stars: DESC }) ${page}`,
   'posts(where: { quotes: null }) { totalCount nodes { slug } }',
   'posts(where: { stars: { gt: 1 } }) { totalCount }',
+  'posts { totalCount } postsAggregate { count }',
   'people(where: { posts: { some: { stars: { gt: 9 } } } }) { nodes { name } }',
   `person(name: "ada") { posts(first: 2) ${page} oldest: posts(last: 2) ${page} feed(first: 2) ${page} }`,
   `person(name: "ada") { posts(first: 2, orderBy: { stars: DESC }) ${page} feed(first: 2, orderBy: { stars: DESC }) ${page} }`,

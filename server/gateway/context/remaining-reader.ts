@@ -1,6 +1,6 @@
 /**
  * The graph as it will be when the large deletions have ended. While one is under way, every look-up of a `Reader` passes through here, below the rules.
- * So resolvers, rules and exports see no doomed entity, and need not know of deletions. Only the stored counts of lists lag.
+ * So resolvers, rules and exports see no doomed entity, and need not know of deletions. Only counts may lag.
  *
  * Most results have no doomed entity. So a list or a page is first read as usual and checked, and only otherwise asked with a further condition.
  */
