@@ -17,7 +17,7 @@ import { WholeTypes } from './whole-types.ts';
 export const uncountedEdgesMax = bound(16, { small: 2 });
 
 /** The share of a full cache for the keys that it lacks. That is enough for a graph of about ten times its size. */
-const filterShare = 1 / 32;
+const filterShare = 1 / 16;
 
 /** A list that has edges, and is not cached as a whole. */
 export interface UnloadedList {
@@ -161,6 +161,11 @@ export class Coverage {
     const type = records.entityTypeAt(record);
     if (type === undefined || !isPreloaded(type)) return false;
     return this.#wholeTypes.keeps(type, records.bytesOf(record), records.eviction.recordBytes);
+  }
+
+  /** Some entity of the type is not cached. */
+  giveUpType(type: EntityType): void {
+    this.#wholeTypes.delete(type);
   }
 
   /** Whether no entity of the type has been evicted or left out so far. */

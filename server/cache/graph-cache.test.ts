@@ -277,22 +277,6 @@ test('a cache that has been full uses the memory of indexes, until they need it'
   expect(cache.freeBytes).toBeLessThan(200);
 });
 
-test('a cache that turns over drops the indexes of lists that nobody reads', () => {
-  const cache = cacheAt(5, 100_000);
-  const shape = wordsShape({ type: 'User', properties: [] });
-  const ofList = (from: number) =>
-    defineIndex(shape, { kind: 'list', list: { from: id(from), association: 'friend' }, count: 0 });
-  const all = [ofList(1), ofList(2), defineIndex(shape, { kind: 'type' })];
-  for (const definition of all) cache.indexes.finish(cache.indexes.begin(definition), at(5));
-  for (let nth = 1; nth < 10_000; nth++) {
-    cache.fill({ kind: 'entity', id: id(nth) }, { kind: 'entity', entity: user(nth) }, cache.appliedIndex);
-    if (nth % 100 > 0) continue;
-    cache.indexes.find(ofList(1));
-    apply(cache, entry(cache.appliedIndex + 1));
-  }
-  expect(all.map((definition) => cache.indexes.named(definition) !== undefined)).toEqual([true, false, true]);
-});
-
 test('a cache whose owner raises its size stays whole', () => {
   const cache: GraphCache = new GraphCache({
     bytesMax: 10_000,

@@ -86,9 +86,6 @@ export class GraphCache implements GraphView {
   #grown: CacheKey[] = [];
   /** The last list that the tail did not hold. For a long list it takes milliseconds to find that out. */
   #lastUnrecalled: { readonly from: EntityId; readonly type: AssociationType; readonly index: LogIndex } | null = null;
-  /** The evictions since the cache has last turned over, that is, evicted as many values as it holds. */
-  #evicted = 0;
-  #hasTurnedOver = false;
   #hits = 0;
   #misses = 0;
 
@@ -107,7 +104,7 @@ export class GraphCache implements GraphView {
         this.coverage.onForgotten(record);
       },
       onFull: () => this.#onFull(),
-      onEvicted: (record) => this.#onEvicted(record),
+      onEvicted: (record) => this.coverage.onEvicted(record),
       keeps: (record) => this.coverage.keeps(record),
       spareBytes: () => this.bytesMax * indexShare - this.indexes.bytes - this.#bytesBeside,
     });
@@ -271,8 +268,6 @@ export class GraphCache implements GraphView {
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
     changes?.apply((key) => this.#valueAtApplied(key) ?? valueInTail(key, this.tail), touch);
-    if (this.#hasTurnedOver) this.indexes.dropUnread();
-    this.#hasTurnedOver = false;
     this.indexes.touchDropped(touch);
     for (const key of this.#grown) if (this.#records.recordOf(key) < 0) this.#recall(key);
     this.#grown = [];
@@ -329,10 +324,10 @@ export class GraphCache implements GraphView {
     return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);
   }
 
-  /** Whether the cache goes on keeping all entities of this one's type, given its size. See `WholeTypes`. */
-  keepsTypeOf(id: EntityId): boolean {
+  /** 0 if it is not cached. */
+  bytesOfEntity(id: EntityId): number {
     const record = this.#records.entityRecord(id);
-    return record >= 0 && this.coverage.keeps(record);
+    return record < 0 ? 0 : this.#records.bytesOf(record);
   }
 
   /** A value that was true at `from`, as it is at `to` or P. One from ahead of that stays. Undefined: the tail does not reach back to `from`. */
@@ -427,14 +422,6 @@ export class GraphCache implements GraphView {
   #onFull(): void {
     this.coverage.setPartial();
     this.#heads = new HeadTimes(this.bytesMax, 'full');
-  }
-
-  /** An index of a list that nobody reads would otherwise keep its memory, while values that are read get evicted. */
-  #onEvicted(record: number): void {
-    this.coverage.onEvicted(record);
-    if (++this.#evicted < this.#records.table.size) return;
-    this.#evicted = 0;
-    this.#hasTurnedOver = true;
   }
 
   /** Looks for the value in the tail, and caches it if it is found there. Returns whether it was. */

@@ -43,6 +43,18 @@ test('it stays within its bytes, and what was never used again goes first', () =
   cache.fifo.assertInvariants();
 });
 
+test('it stays within its bytes although the owner wants to keep everything', () => {
+  const table = new RecordTable(() => '');
+  const owner = { bytesOf: () => recordBytes, evict: () => undefined, keeps: () => true };
+  const fifo = new S3Fifo({ table, owner, bytesMax: 50 * recordBytes });
+  for (let number = 0; number < 60; number++) {
+    fifo.added(table.add(0, number, 0));
+    fifo.makeSpace();
+  }
+  expect(fifo.bytes).toBeLessThanOrEqual(50 * recordBytes);
+  fifo.assertInvariants();
+});
+
 test('a scan of things that are read once does not wash out what is used', () => {
   const cache = new Numbers(60);
   const popular = Array.from({ length: 30 }, (_, number) => number);

@@ -134,13 +134,14 @@ export class S3Fifo {
   makeSpace(): void {
     if (this.#toSweep > 0) this.#sweep();
     if (!this.#hasBeenFull) this.#yieldExpendable();
-    // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
+    // A pass moves a record on, or takes one of its uses. Only records that the owner keeps could go round for longer.
+    let passesLeft = (usesMask + 2) * (this.#small.size + this.#main.size + 1);
     while (this.bytes > this.#bytesAllowed || this.#table.size > recordsMax) {
       const { size } = this.#main;
       if (!this.#hasBeenFull) this.#passExpendable();
       else if (this.#small.size > 0 && (size === 0 || this.#smallBytes > this.#bytesMax * smallShare))
         this.#passSmall();
-      else if (size > 0) this.#passMain();
+      else if (size > 0) this.#passMain(passesLeft-- > 0);
       else return;
     }
   }
@@ -228,7 +229,8 @@ export class S3Fifo {
     this.#evict(record);
   }
 
-  #passMain(): void {
+  /** `mayKeep`: false if even a record that the owner keeps must go. */
+  #passMain(mayKeep = true): void {
     const record = this.#main.shift();
     const mark = this.#table.marksOf(record);
     const isDead = (mark & marks.dead) !== 0;
@@ -237,7 +239,7 @@ export class S3Fifo {
       this.#main.push(record);
       return;
     }
-    if (!isDead && this.#owner.keeps?.(record) === true) {
+    if (!isDead && mayKeep && this.#owner.keeps?.(record) === true) {
       // It is asked about seldom, like a record that is used often.
       this.#table.setMarks(record, mark | usesMask);
       return this.#main.push(record);

@@ -1,9 +1,9 @@
 import { BriefMap } from '#consensus/collections/brief-map.ts';
-import { cacheKeyText, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
+import { lengthOfKey, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { KeyMap } from '#server/graph/key-map.ts';
 import { SharedDemand, withoutDeadline, type Demand } from './demand.ts';
-import type { ValueAsOf } from './graph-cache.ts';
 
 /** Values in the order of the keys, all true at `asOfIndex`. */
 export interface Fetched {
@@ -20,13 +20,16 @@ export interface Loaded {
   readonly asOfIndexes: readonly LogIndex[];
 }
 
-interface Flight {
-  /** For a list: the length of the prefix that was asked for; else 0. */
-  readonly length: number;
-  readonly position: number;
-  /** The answer to the fetch, which all of its keys share. */
-  readonly fetched: PromiseWithResolvers<Fetched>;
+/** One fetch. */
+interface Flight extends PromiseWithResolvers<Fetched> {
+  readonly keys: CacheKey[];
   readonly demand: SharedDemand;
+}
+
+/** The position of a key in a fetch. */
+interface Seat {
+  readonly flight: Flight;
+  readonly position: number;
 }
 
 /** The most fetches that one call waits for: while the `asOfIndex` of an answer is too old, it joins or starts the next one. */
@@ -39,14 +42,16 @@ const roundsMax = 8;
  */
 export class SingleFlight {
   readonly #fetch: Fetch;
-  readonly #flights = new BriefMap<string, Flight>();
+  readonly #seats = new KeyMap<Seat>();
+  readonly #flights = new BriefMap<number, Flight>();
+  #started = 0;
 
   constructor(options: { readonly fetch: Fetch }) {
     this.#fetch = options.fetch;
   }
 
   get size(): number {
-    return this.#flights.size;
+    return this.#seats.size;
   }
 
   /**
@@ -56,24 +61,22 @@ export class SingleFlight {
   async load(keys: readonly CacheKey[], min: LogIndex, demand = withoutDeadline): Promise<Loaded> {
     const values: CacheValue[] = [];
     const asOfIndexes: LogIndex[] = [];
-    let missing = keys.map((key, position) => ({ key, position }));
+    let missing = keys.map((_, nth) => nth);
     for (let round = 0; missing.length > 0; round++) {
-      if (round === roundsMax) {
+      if (round === roundsMax)
         throw new GraphError('BUSY', `${missing.length} values were not fresh enough ${roundsMax} times in a row`);
-      }
-      const flights = this.#joinOrStart(
-        missing.map(({ key }) => key),
-        min,
-        demand,
-      );
-      const fetches = [...new Set(flights.map(({ fetched }) => fetched))];
-      const landed = await Promise.all(fetches.map(({ promise }) => promise));
-      missing = missing.filter(({ key, position }, nth) => {
-        const flight = flights[nth];
-        const { value, asOfIndex, length } = valueOf(flight, flight && landed[fetches.indexOf(flight.fetched)]);
-        if (asOfIndex < min || !isLongEnough(key, value, length)) return true;
-        values[position] = value;
-        asOfIndexes[position] = asOfIndex;
+      const seats = this.#joinOrStart(round === 0 ? keys : missing.flatMap((nth) => keys[nth] ?? []), min, demand);
+      const flights = [...new Set(seats.map(({ flight }) => flight))];
+      for (const flight of flights) flight.demand.add(demand);
+      const landed = await Promise.all(flights.map(({ promise }) => promise));
+      missing = missing.filter((nth, at) => {
+        const seat = seats[at];
+        const fetched = seat && landed[flights.indexOf(seat.flight)];
+        const value = seat && fetched?.values[seat.position];
+        assert(seat !== undefined && fetched !== undefined && value !== undefined, 'a flight landed without its value');
+        if (fetched.asOfIndex < min || !isLongEnough(value, seat.flight.keys[seat.position], keys[nth])) return true;
+        values[nth] = value;
+        asOfIndexes[nth] = fetched.asOfIndex;
         return false;
       });
     }
@@ -82,69 +85,41 @@ export class SingleFlight {
 
   /** For when the leader changed and the source must not be used any more: every flight fails, and late answers are ignored. */
   failAll(error: Error): void {
-    const flights = [...this.#flights].map(([, flight]) => flight);
-    this.#flights.clear();
-    for (const { fetched } of flights) fetched.reject(error);
+    for (const [number] of this.#flights) this.#end(number)?.reject(error);
   }
 
-  #joinOrStart(keys: readonly CacheKey[], min: LogIndex, demand: Demand): Flight[] {
-    const starting = new Map<string, CacheKey>();
-    const texts = keys.map((key) => {
-      const text = cacheKeyText(key);
-      const other = starting.get(text);
-      if (other === undefined ? this.#flights.get(text) === undefined : lengthOf(other) < lengthOf(key))
-        starting.set(text, key);
-      return text;
+  #joinOrStart(keys: readonly CacheKey[], min: LogIndex, demand: Demand): Seat[] {
+    const flight: Flight = { ...Promise.withResolvers<Fetched>(), keys: [], demand: new SharedDemand().add(demand) };
+    const seats = keys.map((key) => {
+      let seat = this.#seats.get(key);
+      if (seat === undefined) this.#seats.set(key, (seat = { flight, position: flight.keys.push(key) - 1 }));
+      else if (seat.flight === flight && lengthOfKey(flight.keys[seat.position]) < lengthOfKey(key))
+        flight.keys[seat.position] = key;
+      return seat;
     });
-    if (starting.size > 0) this.#start(starting, min, new SharedDemand().add(demand));
-    return texts.map((text) => {
-      const flight = this.#flights.get(text);
-      assert(flight !== undefined, 'a flight was not started');
-      flight.demand.add(demand);
-      return flight;
-    });
+    if (flight.keys.length > 0) this.#start(flight, min);
+    return seats;
   }
 
-  #start(keys: ReadonlyMap<string, CacheKey>, min: LogIndex, demand: SharedDemand): void {
-    const fetched = Promise.withResolvers<Fetched>();
-    // Callers that wait get the error. If there are none left, it must not count as an unhandled rejection.
-    fetched.promise.catch(() => undefined);
-    const texts = [...keys.keys()];
-    [...keys.values()].forEach((key, position) => {
-      this.#flights.set(texts[position] ?? '', { length: lengthOf(key), position, fetched, demand });
-    });
-    // The flights are removed before their callers continue, so that these can start the next ones.
-    const end = (): void => {
-      for (const text of texts) if (this.#flights.get(text)?.fetched === fetched) this.#flights.delete(text);
-    };
-    const land = (answer: Fetched): void => {
-      end();
-      fetched.resolve(answer);
-    };
-    const fail = (error: unknown): void => {
-      end();
-      fetched.reject(error);
-    };
-    try {
-      this.#fetch([...keys.values()], min, demand).then(land, fail);
-    } catch (error) {
-      fail(error);
-      throw error;
-    }
+  #start(flight: Flight, min: LogIndex): void {
+    const number = ++this.#started;
+    this.#flights.set(number, flight);
+    const fetch = async (): Promise<Fetched> => this.#fetch(flight.keys, min, flight.demand);
+    fetch().then(
+      (answer) => this.#end(number)?.resolve(answer),
+      (error: unknown) => this.#end(number)?.reject(error),
+    );
+  }
+
+  /** Frees the keys before their callers continue, so that these can start the next flight. Undefined: it has ended already. */
+  #end(number: number): Flight | undefined {
+    const flight = this.#flights.delete(number);
+    for (const key of flight?.keys ?? []) this.#seats.delete(key);
+    return flight;
   }
 }
 
-function valueOf(flight: Flight | undefined, fetched: Fetched | undefined): ValueAsOf & { readonly length: number } {
-  const value = fetched?.values[flight?.position ?? -1];
-  assert(value !== undefined && fetched !== undefined && flight !== undefined, 'a flight landed without its value');
-  return { value, asOfIndex: fetched.asOfIndex, length: flight.length };
-}
-
-function isLongEnough(key: CacheKey, value: CacheValue, length: number): boolean {
-  if (key.kind !== 'list' || value.kind !== 'list') return true;
-  return length >= key.length || value.prefix.complete || value.prefix.edges.length >= key.length;
-}
-
-function lengthOf(key: CacheKey): number {
-  return key.kind === 'list' ? key.length : 0;
+function isLongEnough(value: CacheValue, fetched: CacheKey | undefined, wanted: CacheKey | undefined): boolean {
+  if (value.kind !== 'list' || value.prefix.complete) return true;
+  return Math.max(lengthOfKey(fetched), value.prefix.edges.length) >= lengthOfKey(wanted);
 }

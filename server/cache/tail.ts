@@ -23,6 +23,8 @@ import type { PayloadHead } from '#server/graph/payload/decode-payload.ts';
 import { findTouches, touchOfEntity, touchOfKey, touchOfMutation, touchOfType } from '#server/graph/dependencies.ts';
 import type { Touch, OnTouch } from '#server/graph/dependencies.ts';
 
+const noEffects: readonly Effect[] = [];
+
 /** The bytes of the objects that hold an entry, here and in the log. Both share the data of the entry, which is counted separately. */
 const entryBytes = 320;
 
@@ -158,6 +160,7 @@ export class Tail {
 
   /** The effects of entries after this index, up to another one, that concern a key, in order. `after` must not be before the horizon. */
   touched(key: CacheKey, after: LogIndex, upTo = this.lastIndex): readonly Effect[] {
+    if (!this.mayHaveChanged(key, after)) return noEffects;
     return this.#effects(touchOfKey(key), { after, upTo }, (effect) => changesValueOf(effect, key));
   }
 

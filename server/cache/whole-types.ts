@@ -2,7 +2,7 @@ import { typesIn } from '#server/graph/declarations.ts';
 import type { EntityType } from '#server/graph/identifiers.ts';
 
 /** The share of the cache that the entities of whole types may take together, once it is full. */
-const keptShare = 1 / 5;
+export const keptShare = 1 / 5;
 
 /** The entities of one type that were spared lately. */
 interface Sample {

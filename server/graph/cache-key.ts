@@ -215,9 +215,14 @@ export function cacheKeyText(key: CacheKey): string {
  */
 export const fillWeightMax = 1_000;
 
+/** How many edges a key asks for. */
+export function lengthOfKey(key: CacheKey | undefined): number {
+  return key?.kind === 'list' ? key.length : 0;
+}
+
 /** How large the answer to a key may be, in edges. */
 export function weightOf(key: CacheKey): number {
-  return key.kind === 'list' ? 1 + key.length : 1;
+  return 1 + lengthOfKey(key);
 }
 
 /**

@@ -230,6 +230,10 @@ export function* inBranches(
 ): Generator<Statement> {
   for (let at = 0; at < values.length; at += valuesPerBranchMax) {
     const some: SqlValue[] = values.slice(at, at + valuesPerBranchMax);
+    if (flavour !== 'sqlite' && typeof some[0] === 'number') {
+      yield { sql: template.replace('in (?)', `in (${some.join()})`), parameters: before };
+      continue;
+    }
     const length = flavour === 'sqlite' ? 2 ** Math.ceil(Math.log2(some.length)) : some.length;
     while (some.length < length) some.push(some.at(-1) ?? null);
     yield { sql: template.replace('in (?)', `in (?${', ?'.repeat(length - 1)})`), parameters: [...before, ...some] };
@@ -242,9 +246,8 @@ export function listsBranch(
   ownersByType: ReadonlyMap<string, ReadonlyMap<EntityId, unknown>>,
   rowsMax: number,
 ): Statement {
-  const ranges = [...ownersByType.values()].map(({ size }) => `type = ? and from_id in (?${', ?'.repeat(size - 1)})`);
-  const parameters = [...ownersByType].flatMap(([type, owners]) => [type, ...owners.keys()]);
-  return { sql: `(${allEdges} where ${ranges.join(' or ')} limit ?)`, parameters: [...parameters, rowsMax] };
+  const ranges = [...ownersByType.values()].map((owners) => `type = ? and from_id in (${[...owners.keys()].join()})`);
+  return { sql: `(${allEdges} where ${ranges.join(' or ')} limit ?)`, parameters: [...ownersByType.keys(), rowsMax] };
 }
 
 /** Positions of the columns n1… and t1… in a row. */

@@ -40,6 +40,8 @@ import type { Flavour, Tables } from './tables.ts';
 
 /** If at most this many entities meet a condition, all of them are checked. */
 const candidatesMax = 5_000;
+/** Checking a list of up to this length costs less than counting the other starts, each up to `candidatesMax`. */
+const uncomparedListMax = 2_000;
 /** The most entities that are checked for conditions that no index finds. */
 export const checkedMax = 50_000;
 /** The same in a short read. Most pages are full long before, and the database checks up to the bound even then. */
@@ -62,6 +64,13 @@ export function conditionCounts(db: Kysely<Tables>, query: AnyIndexedQuery): Sta
   if (planOf(query).starts.length > 0) return statementOf(db, sql`select ${sql.join(startCounts(query))}`);
   const ofType = db.selectFrom('entity_type_count').select('count').where('type', '=', query.type);
   return query.kind === 'indexed' ? null : statementOf(db, ofType);
+}
+
+/** The same for a query that starts from its list without a comparison, given the length of that. Null: another start may be far better. */
+export function countsWithin(query: AnyIndexedQuery, length: number): readonly number[] | null {
+  const { starts } = planOf(query);
+  const isNamed = starts.some(({ meets: met }) => met?.kind === 'ids');
+  return length <= uncomparedListMax && starts[0]?.meets?.kind === 'listed' && !isNamed ? [length] : null;
 }
 
 /** Whether one range of an index has exactly the entities of the list, in their order. */

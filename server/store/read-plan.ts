@@ -112,13 +112,12 @@ export class ReadPlan {
 /** The edges of lists that are read whole, by type and by the entity at which they begin. */
 type WholeLists = Map<string, Map<EntityId, Association[]>>;
 
-/** Values that one branch reads, each found by one of its columns. */
-interface Shared {
+/** Values that one branch reads, each found by one of its columns. Null: it has no row so far. */
+interface Shared<Read = unknown> {
   readonly template: string;
   readonly before: readonly SqlValue[];
-  readonly wanted: Set<string | EntityId>;
+  readonly found: Map<string | EntityId, Read | null>;
   readonly take: (row: SqlRow) => void;
-  readonly found: Map<string, unknown>;
 }
 
 /** The branches for the keys of the cache, and for mutations. Keys of one kind and type share a branch, except for lists that may be long. */
@@ -153,22 +152,20 @@ class KeyBranches {
   want(key: CacheKey): () => CacheValue {
     switch (key.kind) {
       case 'entity': {
-        const entity = this.#share('entities', [], { value: key.id, column: at.n1, read: entityOf });
-        return () => ({ kind: 'entity', entity: entity() });
+        const found = this.#share('entities', [], at.n1, entityOf).set(key.id, null);
+        return () => ({ kind: 'entity', entity: found.get(key.id) ?? null });
       }
       case 'unique': {
-        const read = (row: SqlRow): EntityId => idAt(row, at.n1);
-        const id = this.#share('keys', [key.type], { value: key.key, column: at.t2, read });
-        return () => ({ kind: 'unique', id: id() });
+        const found = this.#share('keys', [key.type], at.t2, (row) => idAt(row, at.n1)).set(key.key, null);
+        return () => ({ kind: 'unique', id: found.get(key.key) ?? null });
       }
       case 'count': {
-        const read = (row: SqlRow): number => numberAt(row, at.n2);
-        const count = this.#share('counts', [key.type], { value: key.from, column: at.n1, read });
-        return () => ({ kind: 'count', count: count() ?? 0 });
+        const found = this.#share('counts', [key.type], at.n1, (row) => numberAt(row, at.n2)).set(key.from, null);
+        return () => ({ kind: 'count', count: found.get(key.from) ?? 0 });
       }
       case 'association': {
-        const edge = this.#share('edges', [key.from, key.type], { value: key.to, column: at.n2, read: associationOf });
-        return () => ({ kind: 'association', association: edge() });
+        const found = this.#share('edges', [key.from, key.type], at.n2, associationOf).set(key.to, null);
+        return () => ({ kind: 'association', association: found.get(key.to) ?? null });
       }
       case 'list':
         return this.#wantList(key);
@@ -176,13 +173,14 @@ class KeyBranches {
   }
 
   wantMutation(key: string): () => RecordedMutation | null {
-    return this.#share('mutations', [], { value: key, column: at.t1, read: mutationOf });
+    const found = this.#share('mutations', [], at.t1, mutationOf).set(key, null);
+    return () => found.get(key) ?? null;
   }
 
   /** Adds the shared branches. To be called after the last `want`. */
   finish(): void {
-    for (const { template, before, wanted, take } of this.#shared.values())
-      this.#addIn({ sql: template, parameters: before }, wanted, take);
+    for (const { template, before, found, take } of this.#shared.values())
+      this.#addIn({ sql: template, parameters: before }, found.keys(), take);
     for (const [type, lists] of this.#wholeLists)
       this.#addIn({ sql: this.#templates.wholeLists, parameters: [type] }, lists.keys(), (row) =>
         lists.get(idAt(row, at.n1))?.push(associationOf(row)),
@@ -203,20 +201,16 @@ class KeyBranches {
   #share<Read>(
     name: 'entities' | 'keys' | 'counts' | 'edges' | 'mutations',
     before: readonly SqlValue[],
-    of: { readonly value: string | EntityId; readonly column: number; readonly read: (row: SqlRow) => Read },
-  ): () => Read | null {
-    const { value, column, read } = of;
-    const key = [name, ...before].join(' ');
-    const shared = this.#shared.getOrInsertComputed(key, () => {
-      const found = new Map<string, Read>();
-      // A server may return a number as a string.
-      const take = (row: SqlRow): void => void found.set(String(row[column]), read(row));
-      return { template: this.#templates[name], before, wanted: new Set(), take, found };
+    column: number,
+    read: (row: SqlRow) => Read,
+  ): Shared<Read>['found'] {
+    const shared = this.#shared.getOrInsertComputed(before.length === 0 ? name : `${name} ${before.join(' ')}`, () => {
+      const found: Shared['found'] = new Map();
+      const take = (row: SqlRow): void => void found.set((column < at.t1 ? idAt : textAt)(row, column), read(row));
+      return { template: this.#templates[name], before, found, take };
     });
-    shared.wanted.add(value);
-    const { found } = shared;
-    // Everything in this map was read by the same function.
-    return () => (found.get(String(value)) as Read | undefined) ?? null;
+    // Everything in this map is read by the same function.
+    return shared.found as Shared<Read>['found'];
   }
 
   #wantList(key: ListKey): () => CacheValue {

@@ -14,7 +14,7 @@ import { at, compileBranches, textAt, type BranchTemplates } from './branch-temp
 import { ensureTables, hasTables, widenNames, type Tables } from './tables.ts';
 import { CommitUnanswered, LockWait, type Engine, type Guard, type Statement } from './engine.ts';
 import { EntityIndexes, missingIndex, usesIndex, EntitySearch } from './schema-indexes.ts';
-import { conditionCounts, pageBranches } from './index-branches.ts';
+import { conditionCounts, countsWithin, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
 import { rankCounts } from './rank-branch.ts';
 import { ReadPlan, type ReadParts, type RowCounts } from './read-plan.ts';
@@ -298,14 +298,28 @@ export class SqlGraphStore implements GraphStore {
    * database begins, and whether the answer of a search is marked as partial. So they need not come from the snapshot that the query reads.
    */
   async #countRows(queries: readonly StoreQuery[]): Promise<ReadonlyMap<StoreQuery, RowCounts>> {
+    const counts = await this.#countsOfLists(queries);
     const wanted = queries.flatMap((query) => {
-      const statement = this.#countStatement(query);
+      const statement = counts.has(query) ? null : this.#countStatement(query);
       return statement === null ? [] : [{ query, statement }];
     });
-    if (wanted.length === 0) return new Map();
     this.statements += wanted.length;
-    const counted = await this.#engine.read(wanted.map(({ statement }) => [statement]));
-    return new Map(wanted.map(({ query }, position) => [query, (counted[position]?.[0] ?? []).map(Number)]));
+    const counted = wanted.length === 0 ? [] : await this.#engine.read(wanted.map(({ statement }) => [statement]));
+    for (const [position, { query }] of wanted.entries()) counts.set(query, (counted[position]?.[0] ?? []).map(Number));
+    return counts;
+  }
+
+  /** For the queries within lists whose stored lengths show that nothing else is worth counting. */
+  async #countsOfLists(queries: readonly StoreQuery[]): Promise<Map<StoreQuery, RowCounts>> {
+    const listed = queries.filter(usesIndex).flatMap((query) => (query.within ? { query, ...query.within } : []));
+    const keys = listed.map(({ from, association: type }) => ({ kind: 'count', from, type }) as const);
+    const values = keys.length === 0 ? [] : (await this.#read({ keys, queries: [], mutations: [] }, new Map())).values;
+    const counts = new Map<StoreQuery, RowCounts>();
+    for (const [nth, { query }] of listed.entries()) {
+      const own = values[nth]?.kind === 'count' ? countsWithin(query, values[nth].count) : null;
+      if (own !== null) counts.set(query, own);
+    }
+    return counts;
   }
 
   async #splitPages(queries: readonly StoreQuery[], lastValue: LastValue): Promise<ReadonlyMap<StoreQuery, SplitPage>> {

@@ -188,7 +188,9 @@ test('a query waits for an index no longer than its deadline', async () => {
   const clock = new ManualClock();
   const node = new IndexedNode({ bytesMax: 2 ** 20, isWhole: true });
   const session = node.session({ clock, deadline: 50, request: () => new Promise(() => undefined) });
-  const fetched = Promise.allSettled([session.fetch([], [{ kind: 'count-of-type', type: 'Tool' }])]);
+  const fetched = Promise.allSettled([
+    session.fetch([], [{ kind: 'count-indexed', type: 'Tool', within: null, where: [] }]),
+  ]);
   await clock.advance(100);
   expect(await fetched).toMatchObject([{ reason: { code: 'DEADLINE_EXCEEDED' } }]);
 });
@@ -196,7 +198,7 @@ test('a query waits for an index no longer than its deadline', async () => {
 test('a query that a busy node has delayed beyond its deadline still gets its index', async () => {
   const clock = new ManualClock();
   const session = new IndexedNode({ bytesMax: 2 ** 20, isWhole: true }).session({ clock, deadline: 50 });
-  const query = { kind: 'count-of-type', type: 'Tool' } as const;
+  const query = { kind: 'count-indexed', type: 'Tool', within: null, where: [] } as const;
   await clock.advance(100);
   await Promise.all([session.fetch([], [query]), clock.advance(10)]);
   expect([session.query(query), session.reasonFor(query)]).toEqual([{ kind: 'number', value: 0 }, null]);

@@ -241,15 +241,6 @@ export class CachedIndexes {
     }
   }
 
-  /** Drops the indexes of lists that nobody has read since the last call. Those of types stay, since they may be impossible to build again. */
-  dropUnread(): void {
-    for (const index of this.#held) {
-      if (index.definition.scope.kind === 'type' || index.trueSince === null) continue;
-      if (!index.isUsed) this.drop(index);
-      index.isUsed = false;
-    }
-  }
-
   /** Call it with each entry. Until then, what was read from a dropped index is still true. */
   touchDropped(touch: OnDependency): void {
     if (this.#dropped.size === 0) return;

@@ -1,5 +1,5 @@
 import {
-  cacheKeyText,
+  lengthOfKey,
   type CacheKey,
   type CacheValue,
   type ListEnds,
@@ -11,6 +11,7 @@ import type { Association, Entity, ListPosition } from '#server/graph/entity.ts'
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
+import { KeyMap } from '#server/graph/key-map.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import type { LoadedMemory } from '../node-service.ts';
@@ -23,9 +24,9 @@ const edgeBytes = 72;
 
 interface Pinned {
   readonly key: CacheKey;
-  readonly value: CacheValue;
+  value: CacheValue;
   /** The index that the value is true at. */
-  readonly asOfIndex: LogIndex;
+  asOfIndex: LogIndex;
 }
 
 /**
@@ -36,7 +37,7 @@ interface Pinned {
 export class PinnedValues implements GraphView {
   readonly #cache: GraphCache;
   /** The values that this operation has loaded. Null if there are none, as in nearly all operations. */
-  #pinned: Map<string, Pinned> | null = null;
+  #pinned: KeyMap<Pinned> | null = null;
   /** The log index at which the values are read, or null for the applied index. */
   #index: LogIndex | null = null;
   /** Of all values that were loaded, also of those that were replaced. */
@@ -75,49 +76,39 @@ export class PinnedValues implements GraphView {
     if (this.#bytes > pinnedBytesMax)
       throw new GraphError('TOO_LARGE', `one operation may load at most ${pinnedBytesMax} bytes: ask for less at once`);
     this.#memory?.addLoaded(bytes);
-    const text = cacheKeyText(key);
-    this.#pinned ??= new Map();
-    const known = this.#pinned.get(text);
+    const known = (this.#pinned ??= new KeyMap()).get(key);
     // Of two prefixes of one list, the longer one answers more. If they are equally long, the newer one stays usable for longer.
-    if (known !== undefined && lengthOf(known.key) > lengthOf(key)) return;
-    this.#pinned.set(text, { key, value, asOfIndex });
+    if (lengthOfKey(known?.key) <= lengthOfKey(key)) this.#pinned.set(key, { key, value, asOfIndex });
   }
 
   entity(id: EntityId): Entity | null | undefined {
-    const cached = this.#isBehind() ? undefined : this.#cache.entity(id);
-    if (cached !== undefined) return cached;
-    const value = this.#at({ kind: 'entity', id });
-    return value?.kind === 'entity' ? value.entity : undefined;
+    const value = this.#isCacheAlone() ? undefined : this.#at({ kind: 'entity', id });
+    if (value?.kind === 'entity') return value.entity;
+    return this.#isBehind() ? undefined : this.#cache.entity(id);
   }
 
   unique(type: EntityType, key: string): EntityId | null | undefined {
-    const cached = this.#isBehind() ? undefined : this.#cache.unique(type, key);
-    if (cached !== undefined) return cached;
-    const value = this.#at({ kind: 'unique', type, key });
-    return value?.kind === 'unique' ? value.id : undefined;
+    const value = this.#isCacheAlone() ? undefined : this.#at({ kind: 'unique', type, key });
+    if (value?.kind === 'unique') return value.id;
+    return this.#isBehind() ? undefined : this.#cache.unique(type, key);
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    const cached = this.#isBehind() ? undefined : this.#cache.association(from, type, to);
-    if (cached !== undefined) return cached;
-    const value = this.#at({ kind: 'association', from, type, to });
-    return value?.kind === 'association' ? value.association : undefined;
+    const value = this.#isCacheAlone() ? undefined : this.#at({ kind: 'association', from, type, to });
+    if (value?.kind === 'association') return value.association;
+    return this.#isBehind() ? undefined : this.#cache.association(from, type, to);
   }
 
   count(from: EntityId, type: AssociationType): number | undefined {
-    const cached = this.#isBehind() ? undefined : this.#cache.count(from, type);
-    if (cached !== undefined) return cached;
-    const value = this.#at({ kind: 'count', from, type });
-    return value?.kind === 'count' ? value.count : undefined;
+    const value = this.#isCacheAlone() ? undefined : this.#at({ kind: 'count', from, type });
+    if (value?.kind === 'count') return value.count;
+    return this.#isBehind() ? undefined : this.#cache.count(from, type);
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
-    const cached = this.#isBehind() ? undefined : this.#cache.list(from, type, length);
-    if (cached !== undefined) return cached;
-    const value = this.#at({ kind: 'list', from, type, length });
-    if (value?.kind !== 'list') return undefined;
-    const { prefix } = value;
-    return prefix.complete || prefix.edges.length >= length ? prefix : undefined;
+    const value = this.#isCacheAlone() ? undefined : this.#at({ kind: 'list', from, type, length });
+    if (value?.kind === 'list' && reaches(value.prefix, length)) return newest(value.prefix, length);
+    return this.#isBehind() ? undefined : this.#cache.list(from, type, length);
   }
 
   /** See `CachedEnds`. */
@@ -171,10 +162,7 @@ export class PinnedValues implements GraphView {
       case 'count':
         return known(this.count(key.from, key.type), (count) => ({ kind: 'count', count }));
       case 'list':
-        return known(this.list(key.from, key.type, key.length), (prefix) => ({
-          kind: 'list',
-          prefix: newest(prefix, key.length),
-        }));
+        return known(this.list(key.from, key.type, key.length), (prefix) => ({ kind: 'list', prefix }));
     }
   }
 
@@ -183,34 +171,37 @@ export class PinnedValues implements GraphView {
     return this.#index !== null && this.#index < this.#cache.appliedIndex;
   }
 
+  #isCacheAlone(): boolean {
+    return this.#pinned === null && !this.#isBehind();
+  }
+
+  /** A pinned value comes first, since it need not be unpacked. */
   #at(key: CacheKey): CacheValue | undefined {
-    if (this.#index === null || !this.#isBehind()) return this.#pinnedNow(key);
-    return this.#cache.pastValue(key, this.#index) ?? this.#pinnedBefore(key, this.#index);
+    const pinned = this.#pinned?.get(key);
+    const value = pinned && this.#movedToIndex(pinned);
+    if (value !== undefined && (value.kind !== 'list' || reaches(value.prefix, lengthOfKey(key)))) return value;
+    return this.#isBehind() ? this.#cache.pastValue(key, this.index) : undefined;
   }
 
-  /** The pinned value, brought forward to the applied index. Undefined if its `asOfIndex` is ahead of that index, or older than the tail. */
-  #pinnedNow(key: CacheKey): CacheValue | undefined {
-    if (this.#pinned === null) return undefined;
-    const text = cacheKeyText(key);
-    const pinned = this.#pinned.get(text);
-    const applied = this.#cache.appliedIndex;
-    if (pinned === undefined || pinned.asOfIndex > applied) return undefined;
-    if (pinned.asOfIndex === applied) return pinned.value;
-    const value = this.#cache.rollForward({ key: pinned.key, value: pinned.value, from: pinned.asOfIndex });
-    if (value === undefined) this.#pinned.delete(text);
-    else this.#pinned.set(text, { key: pinned.key, value, asOfIndex: applied });
-    return value;
+  /** Undefined if the value is from ahead of the applied index, or older than the tail, or has changed since `index`. */
+  #movedToIndex(pinned: Pinned): CacheValue | undefined {
+    const { key, asOfIndex: from } = pinned;
+    const [to, { appliedIndex, tail }] = [this.index, this.#cache];
+    if (from === to) return pinned.value;
+    if (from > appliedIndex || to < tail.horizon) return undefined;
+    if (from > to && tail.touched(key, to, from).length > 0) return undefined;
+    const value = this.#cache.rollForward({ key, value: pinned.value, from, to });
+    if (value === undefined) {
+      this.#pinned?.delete(key);
+      return undefined;
+    }
+    pinned.asOfIndex = to;
+    return (pinned.value = value);
   }
+}
 
-  /** The pinned value at an earlier index. Undefined if it has changed between that index and its `asOfIndex`. */
-  #pinnedBefore(key: CacheKey, index: LogIndex): CacheValue | undefined {
-    const pinned = this.#pinned?.get(cacheKeyText(key));
-    const { appliedIndex, tail } = this.#cache;
-    if (pinned === undefined || pinned.asOfIndex > appliedIndex || index < tail.horizon) return undefined;
-    const { value, asOfIndex: from } = pinned;
-    if (from <= index) return this.#cache.rollForward({ key: pinned.key, value, from, to: index });
-    return tail.touched(pinned.key, index, from).length === 0 ? value : undefined;
-  }
+function reaches({ edges, complete }: ListPrefix, length: number): boolean {
+  return complete || edges.length >= length;
 }
 
 function known<Value>(value: Value | undefined, wrap: (value: Value) => CacheValue): CacheValue | undefined {
@@ -246,8 +237,4 @@ export function bytesOfResult(result: StoreResult): number {
 
 function bytesOfEdges(edges: readonly Association[]): number {
   return edges.reduce((bytes, edge) => bytes + edgeBytes + heldPropertiesBytes(edge), 0);
-}
-
-function lengthOf(key: CacheKey): number {
-  return key.kind === 'list' ? key.length : 0;
 }

@@ -200,8 +200,9 @@ class Bench {
   #result(query: StoreQuery): StoreResult {
     this.queried.add(query.kind === 'table-page' ? query.table : query.kind);
     if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
-    if (query.kind === 'entities-of-type') {
+    if (query.kind === 'entities-of-type' || query.kind === 'count-of-type') {
       const ofType = [...this.graph.entities.values()].filter((entity) => entity.type === query.type);
+      if (query.kind === 'count-of-type') return { kind: 'number', value: ofType.length };
       const ids = ofType.map(({ id }) => id).filter((id) => id < (query.before ?? Infinity));
       return { kind: 'ids', ids: ids.reverse().slice(0, query.length) };
     }
@@ -396,7 +397,7 @@ test.each([
   cache.assertInvariants();
 });
 
-test('of a graph that is larger than the cache, a small type is loaded as a whole, and the others alike', async () => {
+test('of a graph that is larger than the cache, a small type is loaded as a whole, and nothing old of the others', async () => {
   const bench = new Bench();
   const people = range(40).map(() => bench.create('User', '', true));
   for (const [nth, id] of people.entries()) bench.toggle(id, range(nth % 8 === 0 ? 50 : 2));
@@ -412,9 +413,9 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
   expect(people.flatMap(keysOf).filter((key) => cache.valueAt(key) === undefined)).toEqual([]);
   expect(bench.loaded.filter((key) => key.kind === 'list' && key.type === 'followedby')).toEqual([]);
   const held = (ids: readonly EntityId[]): EntityId[] => ids.filter((id) => cache.holds({ kind: 'entity', id }));
-  for (const ids of [photos, statuses]) expect(held(ids)).toEqual(ids.slice(-held(ids).length));
-  expect(held(photos).length).toBeGreaterThan(150);
-  expect(Math.abs(held(photos).length - held(statuses).length)).toBeLessThan(60);
+  expect(held(statuses.slice(-900))).toHaveLength(900);
+  // The newest ones show how large a photo is.
+  expect(held(photos)).toEqual(photos.slice(-8));
   bench.misses(cache);
 });
 
@@ -477,7 +478,7 @@ test('of a graph that is far larger than the cache, absent values are known for 
 function withOldPeople(count: number) {
   const bench = new Bench();
   const people = range(count).map(() => bench.create());
-  for (const _ of range(1_500)) bench.create('Status');
+  for (const _ of range(3_000)) bench.create('Status');
   return { bench, people };
 }
 

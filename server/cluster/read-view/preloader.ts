@@ -7,7 +7,7 @@ import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
-import type { EntityId, EntityType, LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import type { EntityId, LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
@@ -16,9 +16,7 @@ import { nextTick } from '../clock.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
-import { noteUncached, type EntityRow, type Pages, type TakePage, type Unread } from './note-uncached.ts';
 import { preloadTypes } from './preload-types.ts';
-import type { EntitiesQuery } from './result-roll.ts';
 import { TransferReceiver, type ReceiverOptions } from './transfers.ts';
 
 export interface PreloaderOptions
@@ -31,10 +29,24 @@ export interface PreloaderOptions
   readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
 }
 
+/** A cursor over a table, which begins with the newest entities. */
+interface Pages {
+  readonly isDone: boolean;
+  /** All rows with a greater id have been read. */
+  readonly unreadId: number;
+  next(): Promise<void>;
+}
+
 interface LoadedPage<Position> {
   readonly last: Position | undefined;
   readonly isDone: boolean;
 }
+
+/** It is called again with the same page, or a newer one, if it fails. */
+type TakePage = (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void;
+
+/** The greatest ids of which entities and lists may not have been loaded. */
+type Unread = Readonly<Record<'entitiesUpTo' | 'listsUpTo', number>>;
 
 /** Names a list by its owner and its type. */
 type ListRow = Pick<TableRow, 'id' | 'type'>;
@@ -59,7 +71,7 @@ const restMsMin = 4;
 /**
  * Loads the graph into the cache in the background. It copies a whole cache if there is one (`transfers.ts`). Otherwise it reads the database page
  * by page, the newest entities first, until the cache is whole or nearly full. `server/cache/coverage.ts` has the invariant. If the graph does
- * not fit, `preload-types.ts` goes on, and `note-uncached.ts` reads the keys of the rest.
+ * not fit, `preload-types.ts` loads the small types, and then the keys of the rest are read.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
@@ -178,11 +190,7 @@ export class Preloader {
 
   /** Resolves to null if all of it has fitted. */
   async #readDatabase(): Promise<Unread | null> {
-    const examples = new Map<EntityType, EntityId>();
-    const entities = this.#pages('entities', (rows, _, deadline) => {
-      for (const { id, type } of rows) if (!examples.has(type)) examples.set(type, id);
-      return this.#loadEntities(rows, deadline);
-    });
+    const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
     const lists = this.#cursor<ListRow>((after, deadline) => this.#scanLists(after, deadline));
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
@@ -195,29 +203,52 @@ export class Preloader {
       await this.#loadLists();
     }
     while (entities.isDone && lists.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
-    return keys.isDone
-      ? null
-      : { entitiesUpTo: entities.unreadId, listsUpTo: lists.unreadId, examples: examples.values() };
+    return keys.isDone ? null : { entitiesUpTo: entities.unreadId, listsUpTo: lists.unreadId };
   }
 
-  #noteUncached(unread: Unread): Promise<void> {
-    return noteUncached(unread, {
-      cache: this.#options.cache,
-      pages: (table, take, after) => this.#pages(table, take, after),
-      types: [...this.#options.declarations.entities.keys()],
-      pagesOfType: (type, take) => this.#pagesOfType(type, take),
-      loadEntities: (rows, deadline) => this.#loadEntities(rows, deadline),
+  /**
+   * Reads the keys of what has not fitted, from the newest entities to the oldest, until the filter of the cache is full. The cache then knows that
+   * their other values are absent. Most lists that a page asks for are empty, so this saves most misses.
+   */
+  async #noteUncached({ entitiesUpTo, listsUpTo }: Unread): Promise<void> {
+    const { coverage } = this.#options.cache;
+    const pagesUpTo = (table: PagedTable, id: number, note: (row: TableRow) => void): Pages =>
+      this.#pages(
+        table,
+        (rows) => rows.forEach(note),
+        id === Infinity ? null : { id: (id + 1) as EntityId, type: '', key: '', count: 0 },
+      );
+    const entities = pagesUpTo('entities', entitiesUpTo, ({ id, type }) => {
+      if (!coverage.coversType(type)) coverage.noteUncached({ kind: 'entity', id }, type);
     });
+    const lists = pagesUpTo('counts', listsUpTo, ({ id, type }) =>
+      coverage.noteUncached({ kind: 'count', from: id, type }),
+    );
+    while (!(entities.isDone && lists.isDone) && coverage.takesUncached) {
+      await (entities.isDone || (!lists.isDone && lists.unreadId > entities.unreadId) ? lists : entities).next();
+      coverage.coverFrom(Math.max(entities.unreadId, lists.unreadId) + 1);
+    }
+    const keys = pagesUpTo('keys', Infinity, ({ type, key }) => coverage.noteUncached({ kind: 'unique', type, key }));
+    while (!keys.isDone && coverage.takesUncached) await keys.next();
+    if (keys.isDone) coverage.coverAll();
   }
 
   #loadTypes(): Promise<void> {
-    const { cache, declarations } = this.#options;
+    const ask = (query: StoreQuery) =>
+      this.#step(async (deadline) => (await this.#query(query, this.#since, deadline)).result);
     return preloadTypes({
-      cache,
-      declarations,
-      roundLength: this.#length,
-      newestIds: (type, before, length) =>
-        this.#step(async (deadline) => (await this.#idsOfType({ type, before, length }, deadline)).ids),
+      ...this.#options,
+      pageLength: this.#length,
+      countOf: async (type) => {
+        const result = await ask({ kind: 'count-of-type', type });
+        assert(result?.kind === 'number', 'a type has a count');
+        return result.value;
+      },
+      newestIds: async (type, before, length) => {
+        const result = await ask({ kind: 'entities-of-type', type, before, length });
+        assert(result?.kind === 'ids', 'a page of a type has ids');
+        return result.ids;
+      },
       load: (keys) => this.#step((deadline) => this.#load(keys, deadline)),
     });
   }
@@ -243,22 +274,6 @@ export class Preloader {
     }, first);
   }
 
-  #pagesOfType(type: EntityType, take: TakePage<EntityRow>): Pages {
-    return this.#cursor<EntityRow>(async (after, deadline) => {
-      const page = { type, before: after?.id ?? null, length: this.#length };
-      const { asOfIndex, ids } = await this.#idsOfType(page, deadline);
-      const rows = ids.map((id) => ({ id, type }));
-      await take(rows, asOfIndex, deadline);
-      return { last: rows.at(-1), isDone: rows.length < this.#length };
-    });
-  }
-
-  async #idsOfType(page: Omit<EntitiesQuery, 'kind'>, deadline: number) {
-    const { asOfIndex, result } = await this.#query({ kind: 'entities-of-type', ...page }, this.#since, deadline);
-    assert(result?.kind === 'ids', 'a page of a type has ids');
-    return { asOfIndex, ids: result.ids };
-  }
-
   #cursor<Position extends Pick<TableRow, 'id'>>(
     loadPage: (after: Position | null, deadline: number) => Promise<LoadedPage<Position>>,
     first: Position | null = null,
@@ -277,7 +292,7 @@ export class Preloader {
     return pages;
   }
 
-  #loadEntities(rows: readonly EntityRow[], deadline: number): Promise<void> {
+  #loadEntities(rows: readonly TableRow[], deadline: number): Promise<void> {
     const { cache } = this.#options;
     const keys: CacheKey[] = [];
     for (const { id, type } of rows)

@@ -341,10 +341,7 @@ export class NodeReadSession implements ReadSession {
     const started = clock.monotonicMs();
     const isForDatabase = (query: StoreQuery): boolean => this.reasonFor(query) !== null;
     // The keys go with the first request to the leader.
-    const unsent = [
-      ...keys,
-      ...ahead.filter((key) => cache.valueAt(key) === undefined && this.#pinned.valueOf(key) === undefined),
-    ];
+    const unsent = keys.concat(ahead.filter((key) => !cache.holds(key)));
     try {
       if (!queries.every(isForDatabase)) {
         const prepared = this.#inMemory.prepare(queries, async (more) => {
@@ -526,7 +523,9 @@ export class NodeReadSession implements ReadSession {
 
   /** No fill would bring what the value was at the index of the run. */
   #isOnlyKnownNow(key: CacheKey): boolean {
-    return this.#options.cache.valueAt(key) !== undefined && this.#pinned.valueOf(key) === undefined;
+    const { cache } = this.#options;
+    const mayDiffer = this.#runIndex < cache.horizon || cache.tail.mayHaveChanged(key, this.#runIndex);
+    return mayDiffer && cache.valueAt(key) !== undefined && this.#pinned.valueOf(key) === undefined;
   }
 
   #unknownNow(keys: readonly CacheKey[]): readonly CacheKey[] {

@@ -27,10 +27,15 @@ test('what is usually missed of the same entity comes with the first miss, but o
   const later = (id: number) => [
     listOf(id, 'author'),
     listOf(id, 'comments', 10_001),
-    listOf(id + 100, 'ofAnother'),
-    ...(id % 4 === 0 ? [listOf(id, 'rare'), listOf(id, 'rare', 4), listOf(id, 'rare', 16)] : []),
+    listOf(id + 1_000, 'ofAnother'),
+    { kind: 'association', from: id as EntityId, type: 'likes', to: 7 as EntityId } as const,
+    ...(id % 8 === 0 ? [listOf(id, 'rare'), listOf(id, 'rare', 4), listOf(id, 'rare', 16)] : []),
   ];
-  expect(run(newField(), 20, later)).toEqual([listOf(20, 'author'), listOf(20, 'comments', 33)]);
+  expect(run(newField(), 20, later)).toEqual([
+    listOf(20, 'author'),
+    listOf(20, 'comments', 33),
+    listOf(20, 'likes', 12),
+  ]);
 });
 
 test('each field has its own pattern, and forgets what is no longer missed', () => {

@@ -1,14 +1,6 @@
 import { noClient } from '#server/scheduling/fair-queue.ts';
 import DataLoader from 'dataloader';
-import {
-  cacheKeyText,
-  endsOfPrefix,
-  fillWeightMax,
-  newestOfPrefix,
-  portionsOf,
-  weightOf,
-  weightOfText,
-} from '#server/graph/cache-key.ts';
+import { endsOfPrefix, fillWeightMax, newestOfPrefix, portionsOf, weightOf } from '#server/graph/cache-key.ts';
 import type { CachedEnds, ListEnds, ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
@@ -21,6 +13,7 @@ import { dependsOnClient } from '#server/graph/rules/client-conditions.ts';
 import { edgesAfter, type WantedEdges } from './edges-after.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
+import { NeedMap, needText, weightOfNeed, type Need } from './needs.ts';
 import { inLaterSlice } from './time-slices.ts';
 import { RemainingReader } from './remaining-reader.ts';
 import { narrower, reuses, type Reuse } from './reuse.ts';
@@ -64,7 +57,7 @@ export class Reader {
   /** The errors of failed fills, by key. Null if no fill has failed. */
   #failures: Map<string, unknown> | null = null;
   /** Batches the cache misses. Null if everything was in memory so far. */
-  #loader: DataLoader<Need, true, string> | null = null;
+  #loader: DataLoader<Need, true> | null = null;
   #failure: GraphError | null = null;
   /** The failure ends only the present run. */
   #isExcused = false;
@@ -510,7 +503,7 @@ export class Reader {
     this.#hasMissedQuery ||= 'query' in need;
     for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
-      cacheKeyFn: needText,
+      cacheMap: new NeedMap(),
       // After the promises that are settled now, as DataLoader does by default.
       batchScheduleFn: (send) => queueMicrotask(() => process.nextTick(() => this.#sendWhenWhole(send))),
     });
@@ -577,8 +570,8 @@ export class Reader {
   }
 
   async #fetch(needs: readonly Need[]): Promise<readonly (true | Error)[]> {
-    const keys = needs.flatMap((need) => ('key' in need ? [need.key] : []));
-    const queries = needs.flatMap((need) => ('query' in need ? [need.query] : []));
+    const keys = needs.filter((need) => 'key' in need).map(({ key }) => key);
+    const queries = needs.filter((need) => 'query' in need).map(({ query }) => query);
     const [ahead] = portionsOf(this.#ahead?.splice(0) ?? [], weightOf);
     try {
       await this.#session?.fetch(keys, queries, ahead);
@@ -610,18 +603,6 @@ function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
 
-function weightOfNeed(need: Need): number {
-  if ('key' in need) return weightOf(need.key);
-  return 1 + ('length' in need.query ? need.query.length : 0) + weightOfText(need.query);
-}
-
-function needText(need: Need): string {
-  if ('query' in need) return JSON.stringify(need.query);
-  const { key } = need;
-  const text = cacheKeyText(key);
-  return key.kind === 'list' ? `${text} ${key.length}` : text;
-}
-
 /** All ways in which resolvers read the graph. `context.reader` shows them only data that the client may read. */
 export interface GraphReader extends Pick<Reader, 'entity' | 'unique' | 'association' | 'count' | 'query'> {
   /** See `Reader.list`. With `since`, it may act as if the list had no older edges. */
@@ -632,9 +613,6 @@ export interface GraphReader extends Pick<Reader, 'entity' | 'unique' | 'associa
 function endless(): Promise<never> {
   return new Promise(() => undefined);
 }
-
-/** A look-up. The cache answers keys, and the database answers queries. */
-export type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
 
 /**
  * The maximum number of dependencies to record. An answer with more changes too often, and is too expensive to check. A path may reach 10,000

@@ -3,7 +3,7 @@ import type { FieldMiss } from '#schema/response-report.ts';
 import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { MissPredictor } from '../context/miss-predictor.ts';
-import type { Need } from '../context/reader.ts';
+import type { Need } from '../context/needs.ts';
 import { fieldPlacesIn } from '../documents/field-places.ts';
 
 /** Only the first ones of an operation are noted. */

@@ -19,7 +19,8 @@ import { andThen, isPromise, orElse, withEnd, type MaybePromise } from '../conte
 import { OperationContext } from '../operation/operation-context.ts';
 import { ExplainReader } from '../context/explain-reader.ts';
 import { policyOf, runsMax } from '../context/run-policy.ts';
-import { Reader, type Need } from '../context/reader.ts';
+import type { Need } from '../context/needs.ts';
+import { Reader } from '../context/reader.ts';
 import { RulesInForce } from '../context/rules-in-force.ts';
 import { inSlice } from '../context/time-slices.ts';
 import { fieldPlacesIn } from '../documents/field-places.ts';

@@ -11,8 +11,8 @@ export const preloadingMutants: readonly Mutant[] = [
     checker,
     source,
     file: 'server/cache/graph-cache.ts',
-    find: 'this.coverage.onEvicted(record);',
-    replace: '',
+    find: 'this.coverage.onEvicted(record)',
+    replace: 'undefined',
   }),
   mutant({
     name: 'cache stays whole after a snapshot',

@@ -162,14 +162,14 @@ export const readPathMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'server/cache/single-flight.ts',
-        find: 'if (asOfIndex < min || !isLongEnough(key, value, length)) return true;',
-        replace: 'if (!isLongEnough(key, value, length)) return true;',
+        find: 'fetched.asOfIndex < min || ',
+        replace: '',
       },
       // The edit above is harmless without this one: with its own `asOfIndex`, the value is brought up to date where it is cached.
       {
         file: 'server/cache/single-flight.ts',
-        find: 'asOfIndexes[position] = asOfIndex;',
-        replace: 'asOfIndexes[position] = asOfIndex < min ? min : asOfIndex;',
+        find: 'asOfIndexes[nth] = fetched.asOfIndex;',
+        replace: 'asOfIndexes[nth] = fetched.asOfIndex < min ? min : fetched.asOfIndex;',
       },
     ],
   },
@@ -180,14 +180,14 @@ export const readPathMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'server/cache/single-flight.ts',
-        find: 'if (asOfIndex < min || !isLongEnough(key, value, length)) return true;',
-        replace: 'if (asOfIndex < min) return true;',
+        find: ' || !isLongEnough(value, seat.flight.keys[seat.position], keys[nth])',
+        replace: '',
       },
       // The edit above is harmless without this one: if the cached part of a list is too short, it is fetched again.
       {
         file: 'server/cluster/read-view/pinned-values.ts',
-        find: 'return prefix.complete || prefix.edges.length >= length ? prefix : undefined;',
-        replace: 'return prefix;',
+        find: 'return complete || edges.length >= length;',
+        replace: 'return true;',
       },
     ],
   },

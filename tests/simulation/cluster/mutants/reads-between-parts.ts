@@ -10,7 +10,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     checker: 'lists, counts and inverses agree',
     source: `${github}/near/nearcore/pull/14987 (a write completes while a read is under way, whose result is used after it)`,
     file: pinned,
-    find: 'const value = this.#cache.rollForward({ key: pinned.key, value: pinned.value, from: pinned.asOfIndex });',
+    find: 'const value = this.#cache.rollForward({ key, value: pinned.value, from, to });',
     replace: 'const value: CacheValue | undefined = pinned.value;',
   }),
   mutant({
@@ -18,7 +18,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     checker: 'reads are of one moment',
     source: 'Chandra et al., Paxos made live, PODC 2007, 5.5 (a log that no longer reaches back)',
     file: pinned,
-    find: 'if (value === undefined) this.#pinned.delete(text);',
+    find: 'this.#pinned?.delete(key);',
     replace: 'if (value === undefined) return pinned.value;',
   }),
   {
@@ -45,9 +45,8 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     edits: [
       {
         file: pinned,
-        find: 'if (pinned === undefined || pinned.asOfIndex > applied) return undefined;\n    if (pinned.asOfIndex === applied) return pinned.value;',
-        replace:
-          'if (pinned === undefined) return undefined;\n    if (pinned.asOfIndex >= applied) return pinned.value;',
+        find: 'if (from === to) return pinned.value;',
+        replace: 'if (from === to || from > appliedIndex) return pinned.value;',
       },
       // The edit above is harmless without this one: after a cache miss, the run waits until the fetched entries are applied.
       {
