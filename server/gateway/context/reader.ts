@@ -185,15 +185,22 @@ export class Reader {
     return this.#part !== null;
   }
 
-  /** Reads something on which only the whole answer depends. */
+  /**
+   * Reads something on which only the whole answer depends. The part must record a value that it gets at once. If the
+   * value has to wait or fails, the part is not cached.
+   */
   outsidePart<Value>(read: () => Value): Value {
     const part = this.#part;
     if (part === null) return read();
+    let isReady = false;
     this.#leave(part);
     try {
-      return read();
+      const value = read();
+      isReady = !isPromise(value);
+      return value;
     } finally {
       this.#enter(part);
+      if (!isReady) this.dropPart();
     }
   }
 
@@ -225,6 +232,11 @@ export class Reader {
   #leave({ whole }: Part): void {
     this.#part = null;
     this.#dependencies = whole;
+  }
+
+  /** Notes a value that was read before the present part began, or outside of it. */
+  noteKey(key: CacheKey): void {
+    this.#dependencies?.add(key);
   }
 
   /** Notes what a cached part was read from. Null: that is not known. */

@@ -25,7 +25,7 @@ export class RunMemo<Key, Value> {
   set(key: Key, value: MaybePromise<Value>): MaybePromise<Value> {
     const values = (this.#values = this.#ofRun() ?? new Map<Key, MaybePromise<Value>>());
     values.set(key, value);
-    if (isPromise(value)) void andThen(value, (ready) => values.set(key, ready));
+    if (isPromise(value)) void andThen(value, values.set.bind(values, key));
     return value;
   }
 

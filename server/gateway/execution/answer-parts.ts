@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
@@ -121,18 +120,13 @@ export class AnswerParts implements CachedParts {
 
   /** Returns its JSON. The client must agree with its decisions. */
   use(part: CachedPart): string {
+    if (part.id === wholeAnswer) this.#options.responseCache.countHit();
     part.disagreements = 0;
     this.#isUsed = true;
     this.#options.reader.noteRead(part.dependencies);
     this.#options.context.outdateAt(part.outdatedAtMs);
     this.#graph?.adopt(part.decisions);
     return part.data;
-  }
-
-  /** The same for a part that is the whole answer. */
-  useAsAnswer(part: CachedPart): void {
-    this.#options.responseCache.countHit();
-    this.use(part);
   }
 
   /** Counts a miss, and returns whether the part should be cached. `other`: the cached one, with which the client does not agree. */
@@ -145,7 +139,7 @@ export class AnswerParts implements CachedParts {
     const unfinished = run.unfinished.length;
     const read = (): unknown => {
       // The entity was read before the part began.
-      this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: entity.id })]);
+      this.#options.reader.noteKey({ kind: 'entity', id: entity.id });
       this.#graph?.noteVisible(entity.id, entity.type);
       return complete(entity, run);
     };

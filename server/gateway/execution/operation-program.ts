@@ -555,7 +555,8 @@ function listCompleter(slot: Slot, weight: number): Complete {
     // Objects count themselves.
     if (weight === 0) run.addBytes(values.length * itemBytes);
     for (const value of values) {
-      const [before, key] = [unfinished.length, items.length];
+      const before = unfinished.length;
+      const key = items.length;
       let hasFailed = false;
       try {
         if (isPromise(value)) items.push(run.wait({ slot, holder: items, key }, value));

@@ -60,7 +60,7 @@ export class SharedAnswer {
     const agrees = cached !== null && parts.agreesWith(cached.decisions);
     if (cached !== null && agrees === true) {
       benefit.onHit();
-      parts.useAsAnswer(cached);
+      parts.use(cached);
       return resultOfPart(cached);
     }
     this.#isWanted = agrees === false && parts.isWanted(this.#key, cached) && benefit.admits();

@@ -13,7 +13,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { PageFill } from '#server/graph/lists/page-fill.ts';
 import { planOf, wholeLengths, type ListFacts, type Plan } from '#server/graph/lists/plan.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { boundConditions, clientParameter } from '#server/graph/query/id-parameters.ts';
+import { boundConditions, boundIds, clientParameter } from '#server/graph/query/id-parameters.ts';
 import type { Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
 import { namedKey, type NamedKey } from '#server/graph/query/named-keys.ts';
 import { Scan, type Truth } from '#server/graph/query/scan.ts';
@@ -317,7 +317,7 @@ export class ListField {
   #clientAt(from: EntityId, count: number): MaybePromise<readonly EntityId[]> {
     const context = this.#context;
     const { concerns = null, isKeyed = false } = this.#loop.ofClient ?? {};
-    if (concerns === null || !context.isRecording || !(isKeyed || count <= wholeLengths.conditions))
+    if (concerns === null || !context.unfiltered.isInPart || !(isKeyed || count <= wholeLengths.conditions))
       return this.#client();
     return andThen(context.allows(concerns, from), (yes) => (yes ? this.#client() : nobody));
   }
@@ -329,17 +329,24 @@ export class ListField {
 
   /** The matches among the entries that the conditions name or lead back to. Null if reading the list itself is less work. */
   #named(from: EntityId, count: number): readonly Association[] | null {
-    const [{ start }, reader] = [this.#loop, this.#context.unfiltered];
+    const { start } = this.#loop;
     const key = this.#key?.at(from, this.#parameters);
     if (this.#key && key !== undefined) return this.#among(from, this.#graph.holdersOf(this.#key.combination, key));
-    if (start === null || !(this.#isWhole || start[0]?.kind === 'ids')) return null;
+    if (start === null) return null;
+    const lengthMax = count > wholeLengths.conditions ? namedMax : thresholds.listedPerLookup * count;
+    const named = start[0]?.kind === 'ids' ? boundIds(start[0].ids, this.#parameters) : null;
+    if (named !== null) return named.length > lengthMax ? null : this.#among(from, named);
+    const ids = this.#isWhole ? this.#leadingBack(start, lengthMax) : null;
+    return ids ? this.#among(from, ids, sources.backwards) : null;
+  }
+
+  #leadingBack(start: Conditions, lengthMax: number): readonly EntityId[] | null | undefined {
+    const reader = this.#context.unfiltered;
     const graph = {
       list: (from: EntityId, type: string, length: number) => inMemory(reader.list(from, type, length)),
       cachedCount: ({ from, association }: IndexedList) => reader.cachedCount(from, association),
     };
-    const lengthMax = count > wholeLengths.conditions ? namedMax : thresholds.listedPerLookup * count;
-    const ids = this.#unplanned(() => reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax));
-    return ids ? this.#among(from, ids, start[0]?.kind === 'ids' ? sources.named : sources.backwards) : null;
+    return this.#unplanned(() => reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax));
   }
 
   #among(from: EntityId, ids: readonly EntityId[], detail = sources.named): readonly Association[] {

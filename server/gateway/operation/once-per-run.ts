@@ -20,6 +20,6 @@ export function oncePerRun<Key, Value, Detail = void>(
 /** A promise is replaced by its result, so that later rows need not wait. */
 function kept<Value>(values: Map<unknown, unknown>, key: unknown, value: Value): Value {
   values.set(key, value);
-  if (isPromise(value)) void andThen(value, (ready) => values.set(key, ready));
+  if (isPromise(value)) void andThen(value, values.set.bind(values, key));
   return value;
 }

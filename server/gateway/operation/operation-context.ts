@@ -338,11 +338,6 @@ export class OperationContext {
     return this.#actor ?? { subject, ...(session && { person: session.person }) };
   }
 
-  /** Whether the decisions of the rules are being recorded, so that other people can get what is read now. */
-  get isRecording(): boolean {
-    return this.#options.reader.isInPart;
-  }
-
   /** Who may get the answer of the last run from the cache. */
   get reuse(): Reuse {
     return this.hasPresentRules ? this.#options.reader.reuse : reuses.formerRules;

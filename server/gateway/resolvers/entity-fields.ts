@@ -9,6 +9,7 @@ import type {
 import { notComputedYet } from '#server/graph/computed/progress.ts';
 import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { isReadable } from '#server/graph/readable-values.ts';
 import {
@@ -20,7 +21,7 @@ import {
   valueIn,
 } from '#server/graph/schema-names.ts';
 import { isTextReference, textIn, textReferences, withTexts, type TextReference } from '#server/graph/long-texts.ts';
-import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
@@ -176,12 +177,15 @@ function propertiesOfOnly(type: string): Resolver {
 
 /** Resolves a single association to the entity at its other end. `required`: the name of a field that cannot be null. */
 function onlyAssociation(type: string, required: string | null): Resolver {
-  return (entity: Entity, _args, context) =>
-    andThen(context.newest(entity.id, type), (end) => {
-      if (end !== null) return context.reader.entity(end);
-      if (required === null) return null;
-      if (!context.seesAll) throw new GraphError('NOT_FOUND', `there is no ${required} that you may read`);
-      const name = entityTypeName(context.declarations, entity.type);
-      throw schemaDiffers(entity, `this ${name} was written before ${required} was required: give it one`);
-    });
+  const entityAt = (entity: Entity, context: OperationContext, end: EntityId | null): MaybePromise<Entity | null> => {
+    if (end !== null) return context.reader.entity(end);
+    if (required === null) return null;
+    if (!context.seesAll) throw new GraphError('NOT_FOUND', `there is no ${required} that you may read`);
+    const name = entityTypeName(context.declarations, entity.type);
+    throw schemaDiffers(entity, `this ${name} was written before ${required} was required: give it one`);
+  };
+  return (entity: Entity, _args, context) => {
+    const end = context.newest(entity.id, type);
+    return isPromise(end) ? andThen(end, entityAt.bind(null, entity, context)) : entityAt(entity, context, end);
+  };
 }

@@ -30,7 +30,8 @@ export class ClientRules {
   readonly #ends = new Map<AssociationType, readonly EntityId[] | null>();
   #sets: ClientSets | undefined;
   #reach: ClientReach | undefined;
-  #excluded: Map<CompiledRule, ReadonlySet<EntityId>> | undefined;
+  #excluded: Map<readonly EntityId[], ReadonlySet<EntityId>> | undefined;
+  readonly #bound = (ids: readonly EntityId[]) => new Set(ids.flatMap((id) => boundIds([id], this.#parameters)));
   readonly #leading: LeadingToClient = (type) => this.#ends.get(type) ?? null;
 
   constructor(options: ClientSetsOptions, situation: Situation) {
@@ -59,19 +60,13 @@ export class ClientRules {
     const compiled = this.compiled(rule);
     if (isPromise(compiled) || compiled.excluded === null) return null;
     if (compiled.excluded.length === 0) return nobody;
-    return this.#excluded?.get(compiled) ?? this.#exclude(compiled, compiled.excluded);
-  }
-
-  #exclude(compiled: CompiledRule, excluded: readonly EntityId[]): ReadonlySet<EntityId> {
-    const all = new Set(excluded.flatMap((id) => boundIds([id], this.#parameters)));
-    (this.#excluded ??= new Map()).set(compiled, all);
-    return all;
+    return (this.#excluded ??= new Map()).getOrInsertComputed(compiled.excluded, this.#bound);
   }
 
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
     return andThen(this.compiled(rule), ({ named }) => {
       if (named === null || named.length <= 1) return named && boundIds(named, this.#parameters);
-      return [...new Set(named.flatMap((id) => boundIds([id], this.#parameters)))];
+      return [...this.#bound(named)];
     });
   }
 

@@ -7,7 +7,6 @@
  */
 import type { StoreResult } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
-import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
@@ -35,7 +34,10 @@ interface RecordedPart {
 
 type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
 
-/** The graph as a client sees it. While the reader is in a part of the answer, it records the decisions. */
+/**
+ * The graph as a client sees it. While the reader is in a part of the answer, it records the decisions. The methods for
+ * one entity use `bind`, since a closure would take memory at every call, also outside of parts.
+ */
 export class RecordingGraph extends VisibleGraph {
   readonly #reader: Reader;
   readonly #rights: ReadRights;
@@ -82,7 +84,7 @@ export class RecordingGraph extends VisibleGraph {
    * answer would not read. Undefined: one has to wait. The own answer is then faster, since it loads all that is missing together.
    */
   agreesWith(decisions: readonly Decision[]): boolean | undefined {
-    if (this.#reader.isInPart) return this.#reader.outsidePart(() => this.agreesWith(decisions));
+    if (this.#reader.isInPart) return this.#reader.outsidePart(this.agreesWith.bind(this, decisions));
     for (const decision of decisions) {
       const holds = decision.holdsIn(this);
       if (holds !== true) return holds;
@@ -96,13 +98,9 @@ export class RecordingGraph extends VisibleGraph {
   }
 
   override entity(id: EntityId): MaybePromise<VisibleEntity | null> {
-    return this.#reader.isInPart ? this.#entityInPart(id) : super.entity(id);
-  }
-
-  /** Apart from `entity`, where its closure would take memory at every call. */
-  #entityInPart(id: EntityId): MaybePromise<VisibleEntity | null> {
-    this.#reader.noteRead([dependencyOnKey({ kind: 'entity', id })]);
-    const entity = this.#outsidePart(() => super.entity(id));
+    if (!this.#reader.isInPart) return super.entity(id);
+    this.#reader.noteKey({ kind: 'entity', id });
+    const entity = this.#reader.outsidePart(super.entity.bind(this, id));
     if (isPromise(entity)) return entity;
     if (entity === null || this.#rights.guardedOf(entity.type) !== undefined)
       this.#record(questions.entity(id), entity);
@@ -148,7 +146,7 @@ export class RecordingGraph extends VisibleGraph {
     idOf: (item: Item) => EntityId,
   ): MaybePromise<readonly Item[]> {
     if (!this.#reader.isInPart || isOpen(rule) || items.length === 0) return super.allowedAmong(rule, items, idOf);
-    const allowed = this.#outsidePart(() => super.allowedAmong(rule, items, idOf));
+    const allowed = this.#reader.outsidePart(() => super.allowedAmong(rule, items, idOf));
     if (isPromise(allowed)) return allowed;
     const check = { kind: 'rule', type: rule, from: null } as const;
     let next = 0;
@@ -164,7 +162,7 @@ export class RecordingGraph extends VisibleGraph {
   override noteReadable(ids: readonly EntityId[], type: EntityType): void {
     if (!this.#reader.isInPart || this.#rights.isOpen(type)) return super.noteReadable(ids, type);
     for (const id of ids) this.noteVisible(id, type);
-    this.#reader.outsidePart(() => super.noteReadable(ids, type));
+    this.#reader.outsidePart(super.noteReadable.bind(this, ids, type));
   }
 
   override asSeen(where: Conditions): MaybePromise<Conditions> {
@@ -183,12 +181,12 @@ export class RecordingGraph extends VisibleGraph {
   /** The part depends on the list, since the decision has only the ends of the edges. */
   override namedEdges(from: EntityId, type: AssociationType): MaybePromise<readonly Association[] | null> {
     if (!this.#reader.isInPart) return super.namedEdges(from, type);
-    this.#reader.noteRead([dependencyOnKey({ kind: 'list', from, type, length: 0 })]);
+    this.#reader.noteKey({ kind: 'list', from, type, length: 0 });
     return this.#recorded(questions.namedEdges(from, type));
   }
 
   #recorded<Value>(question: Question<Value>): MaybePromise<Value> {
-    const value = this.#outsidePart(() => question.ask(this));
+    const value = this.#reader.outsidePart(() => question.ask(this));
     if (!isPromise(value)) this.#record(question, value);
     return value;
   }
@@ -198,7 +196,7 @@ export class RecordingGraph extends VisibleGraph {
   }
 
   #checked(check: VisibilityCheck, id: EntityId): MaybePromise<boolean> {
-    const isVisible = this.#outsidePart(() => isVisibleBy(check, id, this));
+    const isVisible = this.#reader.outsidePart(isVisibleBy.bind(null, check, id, this));
     if (!isPromise(isVisible)) this.#recordVisibility(check, id, isVisible);
     return isVisible;
   }
@@ -210,17 +208,5 @@ export class RecordingGraph extends VisibleGraph {
     const last = part.lastVisibility;
     if (last === part.decisions.at(-1) && last.add(check, id, isVisible)) return;
     part.decisions.push((part.lastVisibility = new VisibilityDecision(check, id, isVisible)));
-  }
-
-  /** The caller must record a value that it gets at once. If the value has to wait or fails, the part is not cached. */
-  #outsidePart<Value>(decide: () => MaybePromise<Value>): MaybePromise<Value> {
-    try {
-      const value = this.#reader.outsidePart(decide);
-      if (isPromise(value)) this.#reader.dropPart();
-      return value;
-    } catch (error) {
-      this.#reader.dropPart();
-      throw error;
-    }
   }
 }

@@ -35,6 +35,12 @@ export interface RuleReader extends Omit<
 
 const stepsPerClockReading = bound(32, { small: 2 });
 
+/** Undefined: values are missing. */
+type Attempt<Decision> = (id: EntityId, where: Conditions) => Decision | undefined;
+
+const noId = 0 as EntityId;
+const always: Conditions = [];
+
 /** The result of each search. It is null if it depends on `lostProperties`. */
 type Searches = Map<EntityId | string, MaybePromise<boolean | null>>;
 
@@ -74,12 +80,10 @@ export class ScannedReader implements ScannedGraph {
 
   /** Whether an entity is known to meet the conditions. */
   holdsFor(id: EntityId, where: Conditions): MaybePromise<boolean> {
-    return where.length === 0 || this.#decide(this.#holdsFor, false, id, where);
+    return where.length === 0 || this.decide(this.#holdsFor, false, id, where);
   }
 
-  #holdsFor(id: EntityId, where: Conditions): Truth {
-    return this.#inRun.scan.holdsFor(id, where);
-  }
+  readonly #holdsFor: Attempt<boolean> = (id, where) => this.#inRun.scan.holdsFor(id, where);
 
   /** The same for an entity that is loaded already. */
   meets(entity: Entity, where: Conditions): MaybePromise<boolean> {
@@ -91,45 +95,33 @@ export class ScannedReader implements ScannedGraph {
     return client.person ?? this.decide(() => subjectEntity(this, property, client.subject), null);
   }
 
-  /** Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if it depends on `lostProperties`. */
-  decide<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
-    return this.#decide(attempt, ifUnknown, null, null);
-  }
-
-  /** The arguments of the attempt are passed along, since a closure would take memory for every entity. */
-  #decide<At, Asked, Decision>(
-    attempt: (this: this, at: At, asked: Asked) => Decision | undefined,
-    ifUnknown: Decision,
-    at: At,
-    asked: Asked,
-  ): MaybePromise<Decision> {
+  /**
+   * Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if
+   * it depends on `lostProperties`. The attempt gets `id` and `where`, which spares a closure for every entity.
+   */
+  decide<Decision>(attempt: Attempt<Decision>, ifUnknown: Decision, id = noId, where = always): MaybePromise<Decision> {
     // Reading the clock takes longer than most decisions.
-    if (this.#meter.steps++ >= stepsPerClockReading || this.#reader.work.isWaiting)
-      return this.#decideInSlice(attempt.bind(this, at, asked), ifUnknown);
-    return this.#decideNow(attempt, ifUnknown, at, asked);
+    const isQuick = this.#meter.steps++ < stepsPerClockReading && !this.#reader.work.isWaiting;
+    if (isQuick) return this.#decideNow(attempt, ifUnknown, id, where);
+    return this.#decideInSlice(attempt.bind(null, id, where), ifUnknown);
   }
 
   #decideInSlice<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
     return this.#reader.work.step(() => {
       this.#meter.steps = 0;
-      return this.#decideNow(attempt, ifUnknown, null, null);
+      return this.#decideNow(attempt, ifUnknown);
     });
   }
 
-  #decideNow<At, Asked, Decision>(
-    attempt: (this: this, at: At, asked: Asked) => Decision | undefined,
-    ifUnknown: Decision,
-    at: At,
-    asked: Asked,
-  ): MaybePromise<Decision> {
+  #decideNow<Result>(attempt: Attempt<Result>, ifUnknown: Result, id = noId, where = always): MaybePromise<Result> {
     // The search of a list is an attempt within another one.
     const outerLoading = this.#loading;
     const outerLookups = this.#lookups;
     this.#loading = null;
     this.#lookups = 0;
     try {
-      const decision = attempt.call(this, at, asked);
-      return decision === undefined ? this.#decideWhenLoaded(attempt.bind(this, at, asked), ifUnknown) : decision;
+      const decision = attempt(id, where);
+      return decision === undefined ? this.#decideWhenLoaded(attempt.bind(null, id, where), ifUnknown) : decision;
     } finally {
       this.#loading = outerLoading;
       this.#lookups = outerLookups;

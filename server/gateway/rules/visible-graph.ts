@@ -68,11 +68,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return andThen(this.#reader.association(from, type, to), (edge) => edge && this.#visibleEdge(edge));
-  }
-
-  #visibleEdge(edge: Association): MaybePromise<Association | null> {
-    return onlyIf(this.sees(edge), edge);
+    return andThen(this.#reader.association(from, type, to), (edge) => edge && ifVisible(edge, this.sees(edge)));
   }
 
   /** The newest edge of a list, if the client may read it. */
@@ -87,15 +83,11 @@ export class VisibleGraph implements GraphReader {
   }
 
   #visibleEnd(from: EntityId, type: AssociationType, to: EntityId | null): MaybePromise<EntityId | null> {
-    const isVisible = to === null || this.#sees({ from, type, to });
-    return isVisible === true ? to : onlyIf(isVisible, to);
+    return to === null ? null : ifVisible(to, this.#sees({ from, type, to }));
   }
 
-  readonly #visibleNewest = ({ edges }: ListPrefix): MaybePromise<Association | null> => {
-    const edge = edges[0] ?? null;
-    const isVisible = edge === null || this.#sees(edge);
-    return isVisible === true ? edge : onlyIf(isVisible, edge);
-  };
+  readonly #visibleNewest = ({ edges }: ListPrefix): MaybePromise<Association | null> =>
+    edges[0] === undefined ? null : ifVisible(edges[0], this.#sees(edges[0]));
 
   /** Whether the client may read an association and both of its ends. It must exist. */
   sees(edge: EdgeName): MaybePromise<boolean> {
@@ -263,8 +255,9 @@ export class VisibleGraph implements GraphReader {
   }
 }
 
-function onlyIf<Value>(isVisible: MaybePromise<boolean>, value: Value): MaybePromise<Value | null> {
-  return andThen(isVisible, (yes) => (yes ? value : null));
+function ifVisible<Value>(value: Value, isVisible: MaybePromise<boolean>): MaybePromise<Value | null> {
+  if (!isPromise(isVisible)) return isVisible ? value : null;
+  return andThen(isVisible, (ifVisible<Value>).bind(null, value));
 }
 
 function exists(entity: Entity | null): boolean {

@@ -41,7 +41,8 @@ export function withoutAccumulators(properties: Properties): Properties {
 
 /** The value of a computed property. Undefined if the list has no values. */
 export function computedValue(computation: Computation, properties: Properties): number | string | undefined {
-  const [count, sum] = accumulatorIn(computation, properties);
+  // An array pattern would make an iterator for each row.
+  const { 0: count, 1: sum } = accumulatorIn(computation, properties);
   if (count === 0) return undefined;
   if (computation.kind === 'count') return count;
   if (computation.property?.kind === 'DateTime') return dateTimeOf(Number(sum));
