@@ -30,7 +30,7 @@ const forced = [
   { source: 'backwards', limits: { few: 100, many: 100, listedPerLookup: 0.01, searchedShare: 9, rowsPerSplit: 0 } },
   { source: 'columns', limits: { shortList: 0, few: 100, listedPerLookup: 100, marked: 100, rowsPerSplit: 100 } },
   { source: 'words', limits: { shortList: 0, few: 100, searchedShare: 9, rowsPerSplit: 100 } },
-  { source: 'words', limits: { marked: 0, many: 100, searchedShare: 9, failedChecks: 1 } },
+  { source: 'words', limits: { marked: 0, many: 100, searchedShare: 9, few: 1 } },
   { source: 'words', limits: { shortList: 0, searchedShare: 0, tableRows: 100 } },
   { source: 'columns', limits: { shortList: 0, many: 100, marked: 100, tableRows: 100, largeType: 100 } },
 ] as const;

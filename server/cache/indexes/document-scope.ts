@@ -30,7 +30,7 @@ export class DocumentScope extends SearchScope<Document, DocumentSet> {
 
   /** Of many documents, some are checked first. That shows whether most of them fail. */
   candidatesAmong(documents: readonly Document[]): readonly Document[] {
-    const stride = Math.floor(documents.length / (2 * this.read.limits.failedChecks));
+    const stride = Math.floor(documents.length / (2 * this.read.limits.few));
     if (this.candidates === null && stride > 1)
       for (const document of documents.filter((_, nth) => nth % stride === 0)) this.meets(document);
     return documents.filter((document) => this.isCandidate(document));

@@ -1,5 +1,6 @@
 /** Reads a page of a list in its own order, at any depth and in both directions. */
 import type { ListPrefix } from '#server/graph/cache-key.ts';
+import { growth } from '#server/graph/lists/page-fill.ts';
 import { pageInPrefix, spanOfPage, type PageQuery } from '#server/graph/query/page-of-list.ts';
 import { edgesHeldAfterCut } from '../edge-lists.ts';
 import { reasons, type IndexRead } from './index-read.ts';
@@ -7,8 +8,6 @@ import { edgesShape, keyOfTime } from './index-shapes.ts';
 import { defineIndex, idOf } from './ordered-index.ts';
 import { rangeOfPrefix } from './sort-keys.ts';
 
-/** If a prefix does not reach the page, this many times as much is read. */
-const growth = 4;
 /** The shortest prefix that is loaded for a later page. */
 const loadedMin = 32;
 /** Reading this many edges through an index is one step. */

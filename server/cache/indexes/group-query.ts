@@ -8,14 +8,16 @@ import type { IndexRead } from './index-read.ts';
 import type { ColumnName } from './index-shapes.ts';
 import { visitAllMatches } from './matching.ts';
 import { planOf, type Attempt, type WantedList } from './planner.ts';
-import type { Source } from './sources.ts';
+import { cellsOf, testOf, type Plan, type Source } from './sources.ts';
 
 export function groupsOfList(read: IndexRead, query: GroupsQuery, attempt: Attempt): readonly Group[] {
   const { type, within, where } = query;
   const list = { type, within, where, order: null, after: null, length: Infinity, ...columnsOf(read, query) };
   const groups = new Groups(query);
-  visitAllMatches(read, planOf(read, list, attempt), (source) => {
-    const add = groups.adder((key) => cellsOfKey(source, key));
+  const plan = planOf(read, list, attempt);
+  if (plan === null) return [];
+  visitAllMatches(read, plan, (source) => {
+    const add = groups.adder((key) => cellsOfKey(read, plan, source, key));
     return (id) => add(id, id);
   });
   return groups.sorted();
@@ -32,10 +34,10 @@ function columnOfKey(key: GroupKey): ColumnName {
   return typeof key === 'string' ? { property: key, isOfAssociation: false } : { association: key.association };
 }
 
-function cellsOfKey(source: Source, key: GroupKey): (id: EntityId) => GroupCell {
-  const cellOf = source.cellsOf(columnOfKey(key));
+function cellsOfKey(read: IndexRead, plan: Plan, source: Source, key: GroupKey): (id: EntityId) => GroupCell {
+  const cellOf = cellsOf(read, plan, source, columnOfKey(key));
   if (typeof key === 'string') return cellOf;
-  const tests = key.when.map(source.testOf);
+  const tests = key.when.map((condition) => testOf(read, plan, source, condition));
   return (id) => {
     const cell = tests.every((test) => test(id)) ? cellOf(id) : noEnd;
     return cell === noEnd ? null : cell;

@@ -17,8 +17,9 @@ import { stepsFor } from '#server/graph/query/steps.ts';
 /** The most work for one plan of a query. It cannot pause. */
 const stepsMax = bound(4_000, { small: 40 });
 
-/** Unpacking this many edges of a list is one step. */
+/** Unpacking this many edges of a list is one step, and so is reading this many of their ends. */
 const edgesPerStep = 8;
+const endsPerStep = 32;
 
 /** Where the candidates of a list come from, as operators read it. */
 export const sources = {
@@ -237,7 +238,7 @@ export class IndexRead implements ScannedGraph {
   ends(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined {
     const ids = this.reason === null ? this.graph.view.ends(from, type, length)?.ids : undefined;
     if (ids === undefined) return this.list(from, type, length)?.edges.map(({ to }) => to);
-    return this.#read({ kind: 'list', from, type, length }, ids, 1 + ids.length / edgesPerStep);
+    return this.#read({ kind: 'list', from, type, length }, ids, 1 + ids.length / endsPerStep);
   }
 
   /** A page, if the cached prefix of its list reaches it. Otherwise nothing counts as missing. */

@@ -1,37 +1,28 @@
 /** Checks the candidates of a plan against the conditions that their sources leave. */
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { isAboutEdge, type Conditions, type IndexedList } from '#server/graph/query/indexed-query.ts';
+import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import type { IndexRead } from './index-read.ts';
 import { idOf } from './ordered-index.ts';
 import { merged } from './sorted-rows.ts';
-import type { Source } from './sources.ts';
-
-export interface Plan {
-  readonly sources: readonly Source[];
-  /** Several sources may have the same entity. */
-  readonly mayOverlap: boolean;
-  /** The conditions that the sources leave to be checked. */
-  readonly where: Conditions;
-  /** The list whose edges they may be about. */
-  readonly within: IndexedList | null;
-}
+import { countOf, idsOf, rowsOf, type Plan, type Source } from './sources.ts';
 
 /** Reading this many candidates is one step. */
 const candidatesPerStep = 8;
 
 /** The first matches, in the order of the query. */
-export function firstMatches(read: IndexRead, plan: Plan, length: number): readonly EntityId[] {
+export function firstMatches(read: IndexRead, plan: Plan | null, length: number): readonly EntityId[] {
   const ids: EntityId[] = [];
-  if (!read.isAnswered || length === 0) return ids;
-  const all = plan.sources.map((source) => source.rows());
+  if (plan === null || !read.isAnswered || length === 0) return ids;
+  const all = plan.sources.map((source) => rowsOf(read, plan, source));
   const rows = (all.length === 1 ? all[0] : undefined) ?? merged(all);
   visitMatches(read, plan, rows.map(idOf), (id) => ids.push(id) < length);
   return ids;
 }
 
-export function countOfMatches(read: IndexRead, plan: Plan): number {
-  if (plan.where.length === 0 && !plan.mayOverlap) return sizeOf(plan);
+export function countOfMatches(read: IndexRead, plan: Plan | null): number {
+  if (plan === null) return 0;
+  if (plan.where.length === 0 && !plan.mayOverlap) return sizeOf(read, plan);
   let count = 0;
   visitAllMatches(read, plan, () => () => void (count += 1));
   return count;
@@ -41,11 +32,11 @@ export function countOfMatches(read: IndexRead, plan: Plan): number {
 export function visitAllMatches(read: IndexRead, plan: Plan, visitorOf: (source: Source) => (id: EntityId) => void) {
   const leaves = leafConditions(plan.where);
   const lookups = leaves.some(({ kind }) => kind === 'associated') ? 2 : Math.sign(leaves.length);
-  if (!read.isAnswered || !read.affords(sizeOf(plan) * (lookups + 1 / candidatesPerStep))) return;
+  if (!read.isAnswered || !read.affords(sizeOf(read, plan) * (lookups + 1 / candidatesPerStep))) return;
   const seen = plan.mayOverlap ? new Set<EntityId>() : null;
   for (const source of plan.sources) {
     const visit = visitorOf(source);
-    visitMatches(read, plan, source.ids(), (id) => {
+    visitMatches(read, plan, idsOf(read, plan, source), (id) => {
       if (seen?.has(id) !== true) visit(id);
       seen?.add(id);
       return true;
@@ -53,8 +44,8 @@ export function visitAllMatches(read: IndexRead, plan: Plan, visitorOf: (source:
   }
 }
 
-function sizeOf({ sources }: Plan): number {
-  return sources.reduce((sum, source) => sum + source.count(), 0);
+function sizeOf(read: IndexRead, plan: Plan): number {
+  return plan.sources.reduce((sum, source) => sum + countOf(read, plan, source), 0);
 }
 
 /**

@@ -70,10 +70,9 @@ function answerList(graph: IndexedGraph, query: AnyIndexedQuery): MemoryAnswer {
   const weight = weightOf(graph, query);
   if (weight === null) return refused(graph, reasons.undeclared);
   let steps = 0;
-  const usual = attemptsAt(query);
-  for (let nth = 0; nth < usual.length + (query.kind === 'indexed' ? 0 : 1); nth++) {
-    const read = new IndexRead(graph, weight, nth < usual.length ? 1 : longStepsFactor);
-    const result = resultOfList(read, query, usual[nth] ?? 'scan');
+  for (const attempt of attemptsAt(query)) {
+    const read = new IndexRead(graph, weight, attempt === 'long-scan' ? longStepsFactor : 1);
+    const result = resultOfList(read, query, attempt);
     steps += read.steps;
     if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
   }
@@ -96,7 +95,7 @@ function countOfList(read: IndexRead, query: IndexedCountQuery, attempt: Attempt
     const others = where.filter((each) => each !== excluding);
     const all = countOfList(read, { ...query, where: others }, others.length === 0 ? 'scan' : attempt);
     const { source } = read;
-    const excluded = countOfList(read, { ...query, where: [...others, ...excluding.where] }, 'narrow-reverse-lookup');
+    const excluded = countOfList(read, { ...query, where: [...others, ...excluding.where] }, 'few');
     read.source = source;
     return all - excluded;
   }

@@ -14,32 +14,29 @@ import {
 import type { AnyIndexedQuery, IndexedList, IndexedQuery, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import type { PageQuery } from '#server/graph/query/page-of-list.ts';
 import { edgeTime, numberOf } from '#server/graph/query/property-indexes.ts';
-import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
+import { hasReverseLookup, type Start } from '#server/graph/query/reverse-lookup.ts';
 import { leafConditions, namesIds } from '#server/graph/rules/logic.ts';
 import { checksPerTable, ColumnRead, columnsFor } from './column-read.ts';
 import { reasons, type IndexRead, type SourceName } from './index-read.ts';
 import { columnOf, sortedShape, type ColumnName, type Holders } from './index-shapes.ts';
-import { firstMatches, type Plan } from './matching.ts';
+import { firstMatches } from './matching.ts';
 import { defineIndex, type IndexScope } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Listed } from './sorted-ranges.ts';
-import { columnsSource, edgesIn, edgesSource, entriesSource, rangeSource } from './sources.ts';
-import type { Source, SourceContext } from './sources.ts';
-import { estimatedSize } from './start-sizes.ts';
-import { restOf, Starts, type Start } from './starts.ts';
+import { edgeIn, hasType, type Plan, type Source } from './sources.ts';
+import { estimatedSize, restOf, Starts } from './starts.ts';
 import { wordMatches } from './word-matches.ts';
 
 /**
  * One attempt at a list, with its own bound on steps. A scan reads the list or type of the query. A reverse lookup starts
- * from what a condition leads back to, such as the posts of my communities: through few lists if narrow, or else through many.
+ * from what a condition leads back to, such as the posts of my communities: through `few` lists, or through `many`.
  */
-export type Attempt = 'narrow-reverse-lookup' | 'scan' | 'wide-reverse-lookup';
+export type Attempt = 'few' | 'scan' | 'many' | 'long-scan';
 
 /** In their order. A page of a type may be full soon, but its count would pass over the entities of everybody else. */
 export function attemptsAt({ kind, within, where }: AnyIndexedQuery): readonly Attempt[] {
-  if (where.length === 0) return ['scan'];
-  return kind !== 'indexed' && within === null && where.some(namesIds)
-    ? ['narrow-reverse-lookup', 'wide-reverse-lookup', 'scan']
-    : ['narrow-reverse-lookup', 'scan', 'wide-reverse-lookup'];
+  if (kind === 'indexed') return where.length === 0 ? ['scan'] : ['few', 'scan', 'many'];
+  if (where.length === 0) return ['long-scan'];
+  return within === null && where.some(namesIds) ? ['few', 'many', 'long-scan'] : ['few', 'scan', 'many', 'long-scan'];
 }
 
 /** A list, and what is wanted of it. With the length `Infinity` that is all entities in any order, for a count or for groups. */
@@ -50,14 +47,17 @@ export interface WantedList extends Omit<IndexedQuery, 'kind'> {
   readonly asked?: Conditions;
 }
 
-const noPlan: Plan = { sources: [], mayOverlap: false, where: [], within: null };
+/** `isMarked`: its ids are too many to be read one by one, so they are marked in the table of the list. */
+type ChosenStart = Start & { readonly isMarked?: true };
 
-/** `read` says why if the attempt fails, or what it lacks. */
-export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Plan {
-  const start = attempt === 'scan' ? null : startOf(read, list, attempt);
-  if (start !== null || attempt === 'scan') return planFrom(read, list, start);
-  read.giveUp(reasons.tooMany);
-  return noPlan;
+/** Null if the attempt has failed already. `read` says why, or what it lacks. */
+export function planOf(read: IndexRead, list: WantedList, attempt: Attempt): Plan | null {
+  const goesBack = attempt === 'few' || attempt === 'many';
+  const start = goesBack ? startOf(read, list, attempt) : null;
+  if (goesBack && start === null) read.giveUp(reasons.tooMany);
+  const plan = planFrom(read, list, start);
+  if (plan !== null) read.source = nameOf(plan, start);
+  return plan;
 }
 
 /** Follows conditions backwards, through at most this many entities at each step. */
@@ -65,31 +65,25 @@ export function startsOf(read: IndexRead, lengthMax: number): Starts {
   return new Starts(read, lengthMax, (list, start) => firstMatches(read, planFrom(read, list, start), list.length));
 }
 
-function startOf(
-  read: IndexRead,
-  list: WantedList,
-  attempt: 'narrow-reverse-lookup' | 'wide-reverse-lookup',
-): Start | null {
+function startOf(read: IndexRead, list: WantedList, attempt: 'few' | 'many'): ChosenStart | null {
   const { type, within, where } = list;
   if (within !== null && !where.some(({ kind }) => kind === 'ids')) return startWithin(read, list, within, attempt);
   const words = where.find((each) => each.kind === 'words');
-  if (words !== undefined && within === null && attempt === 'narrow-reverse-lookup')
-    return startOfSearch(read, list, words);
+  if (words !== undefined && within === null && attempt === 'few') return startOfSearch(read, list, words);
   // The type's own index finds values as well, unless the matches are rare in its order.
   const [order] = ordersOf(list);
-  const lengthMax =
-    attempt === 'narrow-reverse-lookup' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
+  const lengthMax = attempt === 'few' ? fewFor(read, list, read.graph.countOfType(type)) : read.limits.many;
   const starts = startsOf(read, lengthMax);
   const wantsAll = list.length === Infinity && within === null;
   const start = starts.of(
     type,
     // A rule with a public grant has no reverse lookup. It still leads to less of other people's data than a value does.
     wantsAll ? where.toSorted((one, other) => +namesIds(other) - +namesIds(one)) : where,
-    (each) => each.kind !== 'value' || (attempt === 'wide-reverse-lookup' && !isAbout(each, order)),
+    (each) => each.kind !== 'value' || (attempt === 'many' && !isAbout(each, order)),
   );
-  if (start === null) return attempt === 'narrow-reverse-lookup' && within === null ? startOfRare(read, list) : null;
+  if (start === null) return attempt === 'few' && within === null ? startOfRare(read, list) : null;
   return wantsAll && isWorthMarking(read, type, start, starts.sizeOf(start))
-    ? { ...start, lists: [], ids: starts.idsOf(start), isMarked: true }
+    ? { ...start, lists: [], ids: starts.meeting(start), isMarked: true }
     : start;
 }
 
@@ -112,11 +106,11 @@ function rareSizeMax({ limits }: IndexRead, length: number, count: number): numb
 function fewFor(read: IndexRead, { type, where, length }: WantedList, count: number): number {
   const { few } = read.limits;
   const sizeMax = length < Infinity && read.graph.isWhole(type) ? rareSizeMax(read, length, count) : 0;
-  return sizeMax > few && estimatedSize(read, where, { lengthMax: sizeMax, sizeMax }) <= sizeMax ? sizeMax : few;
+  return sizeMax > few && estimatedSize(read, where, sizeMax) <= sizeMax ? sizeMax : few;
 }
 
 /** The matches may be rare although the counts do not show it, since conditions on the way leave few entities. */
-function startOfRare(read: IndexRead, { type, where, length }: WantedList): Start | null {
+function startOfRare(read: IndexRead, { type, where, length }: WantedList): ChosenStart | null {
   const { graph, limits } = read;
   if (length === Infinity || !graph.isWhole(type)) return null;
   const sizeMax = rareSizeMax(read, length, graph.countOfType(type));
@@ -126,7 +120,7 @@ function startOfRare(read: IndexRead, { type, where, length }: WantedList): Star
 }
 
 /** The entities that have the words, unless another condition leads back to so few that splitting their texts is less work. */
-function startOfSearch(read: IndexRead, { type, where }: WantedList, words: WordsCondition): Start {
+function startOfSearch(read: IndexRead, { type, where }: WantedList, words: WordsCondition): ChosenStart {
   const { limits } = read;
   const [starts, matches] = [startsOf(read, limits.few), wordMatches(read, words)];
   // The reverse lookup is only worth as many steps as the words have rows.
@@ -142,52 +136,42 @@ function startWithin(
   read: IndexRead,
   list: WantedList,
   within: IndexedList,
-  attempt: 'narrow-reverse-lookup' | 'wide-reverse-lookup',
-): Start | null {
+  attempt: 'few' | 'many',
+): ChosenStart | null {
   const { limits } = read;
   const count = read.cachedCount(within) ?? 0;
   if (count <= limits.shortList) return null;
-  const hasTable = attempt === 'narrow-reverse-lookup' && read.graph.isWhole(list.type) && count <= limits.listRows;
-  const mayLookUpMany = attempt === 'wide-reverse-lookup' || (!hasTable && list.length === Infinity);
+  const hasTable = attempt === 'few' && read.graph.isWhole(list.type) && count <= limits.listRows;
+  const mayLookUpMany = attempt === 'many' || (!hasTable && list.length === Infinity);
   const lookedUpMax = Math.min(count / limits.listedPerLookup, mayLookUpMany ? limits.many : limits.shortList);
   const markedMax = hasTable ? Math.min(count * limits.listedPerLookup, limits.marked) : 0;
   const where = list.where.filter(
-    (each) =>
-      !isAboutEdge(each) &&
-      (hasReverseLookup(each) || (attempt === 'wide-reverse-lookup' && each.kind === 'associated')),
+    (each) => !isAboutEdge(each) && (hasReverseLookup(each) || (attempt === 'many' && each.kind === 'associated')),
   );
-  const starts = startsOf(
-    read,
-    attempt === 'narrow-reverse-lookup' ? fewFor(read, { ...list, where }, count) : limits.many,
-  );
+  const starts = startsOf(read, attempt === 'few' ? fewFor(read, { ...list, where }, count) : limits.many);
   for (const condition of starts.smallestFirst(list.type, where)) {
     const start = starts.at(list.type, condition, list.where);
     if (start === null) continue;
     const size = starts.sizeOf(start);
     // With a list for each entity, as for my memberships, marking them would take as many look-ups.
     if (size <= Math.max(lookedUpMax, Math.min(count, start.lists.length)))
-      return { ...start, lists: [], ids: starts.idsOf(start) };
+      return { ...start, lists: [], ids: starts.meeting(start) };
     // A single association needs no marks, since it is a column of the table.
     const isColumn = leafConditions([condition]).every((each) => each.kind === 'associated' && each.newest === 1);
-    if (size <= markedMax && !isColumn) return { ...start, lists: [], ids: starts.idsOf(start), isMarked: true };
+    if (size <= markedMax && !isColumn) return { ...start, lists: [], ids: starts.meeting(start), isMarked: true };
   }
   return null;
 }
 
 /** `start`: null for the list or the type of the query. */
-function planFrom(read: IndexRead, wanted: WantedList, start: Start | null): Plan {
-  if (!read.isAnswered) return noPlan;
-  const planner = new Planner(read, { ...wanted, where: restOf(wanted.where, start) }, start);
-  const sources = planner.sources();
-  const { lists = [], ids = [], met } = start ?? {};
-  const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
-  const mayOverlap = !hasOneOwner && sources.length > 1 && lists.length + Math.sign(ids.length) > 1;
-  return { sources, mayOverlap, where: planner.rest, within: wanted.within };
+function planFrom(read: IndexRead, wanted: WantedList, start: ChosenStart | null): Plan | null {
+  return read.isAnswered ? new Planner(read, { ...wanted, where: restOf(wanted.where, start) }, start).plan() : null;
 }
 
-function sourceOfStart({ met }: Start): SourceName {
-  if (met?.kind === 'words') return 'words';
-  return met?.kind === 'ids' ? 'named' : 'backwards';
+function nameOf({ sources: [first] }: Plan, start: ChosenStart | null): SourceName {
+  if (start === null || start.isMarked) return first === undefined || first.kind === 'entries' ? 'edges' : first.kind;
+  if (start.met?.kind === 'words') return 'words';
+  return start.met?.kind === 'ids' ? 'named' : 'backwards';
 }
 
 /** The edges with which a list in its own order begins. */
@@ -211,23 +195,21 @@ interface Split {
   readonly tested: Conditions;
 }
 
-class Planner implements SourceContext {
-  readonly read: IndexRead;
-  readonly holders: Holders;
-  readonly within: IndexedList | null;
+class Planner {
+  readonly #read: IndexRead;
+  readonly #holders: Holders;
   /** The conditions that no source decides. */
-  readonly rest: Conditions;
+  readonly #rest: Conditions;
   readonly #list: WantedList;
-  readonly #start: Start | null;
+  readonly #start: ChosenStart | null;
   readonly #columns: readonly ColumnName[];
   #split: Split;
   #ranges: SortedRanges | undefined;
 
-  constructor(read: IndexRead, list: WantedList, start: Start | null) {
+  constructor(read: IndexRead, list: WantedList, start: ChosenStart | null) {
     const { type, within, where } = list;
-    this.read = read;
-    this.holders = { declarations: read.graph.declarations, type, association: within?.association ?? '' };
-    this.within = within;
+    this.#read = read;
+    this.#holders = { declarations: read.graph.declarations, type, association: within?.association ?? '' };
     this.#start = start;
     const isOfType = within === null && start === null;
     const hasTable = this.#mayHaveTable(list, isOfType);
@@ -242,17 +224,25 @@ class Planner implements SourceContext {
     const tested = hasTable ? others.filter((each) => this.#isTested(each)) : [];
     const decided: Conditions = [...keyed, ...bounds, ...tested];
     this.#split = { keyed, bounds, tested };
-    const ofConditions = [...tested, ...(list.asked ?? [])].flatMap((each) => columnsFor(this.holders, each) ?? []);
+    const ofConditions = [...tested, ...(list.asked ?? [])].flatMap((each) => columnsFor(this.#holders, each) ?? []);
     this.#columns = [...ofConditions, ...(list.columns ?? [])];
-    this.rest = decided.length === 0 ? where : where.filter((each) => !decided.includes(each));
+    this.#rest = decided.length === 0 ? where : where.filter((each) => !decided.includes(each));
   }
 
-  ranges(): SortedRanges {
-    return (this.#ranges ??= new SortedRanges(this.read, this.holders, this.#list, this.#split));
+  plan(): Plan {
+    const [sources, { lists = [], ids = [], met } = {}] = [this.#sources(), this.#start ?? undefined];
+    const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
+    const mayOverlap = !hasOneOwner && sources.length > 1 && lists.length + Math.sign(ids.length) > 1;
+    const [holders, { within }] = [this.#holders, this.#list];
+    return { sources, mayOverlap, where: this.#rest, holders, within, ranges: () => this.#sortedRanges() };
   }
 
-  sources(): readonly Source[] {
-    const [start, within] = [this.#start, this.within];
+  #sortedRanges(): SortedRanges {
+    return (this.#ranges ??= new SortedRanges(this.#read, this.#holders, this.#list, this.#split));
+  }
+
+  #sources(): readonly Source[] {
+    const [start, { within }] = [this.#start, this.#list];
     if (start === null || start.isMarked === true) return within === null ? this.#ofType() : this.#ofList(within);
     // The entities of all short lists are sorted together.
     const ids = [...start.ids];
@@ -262,33 +252,33 @@ class Planner implements SourceContext {
       if (edges === null) sources.push(...this.#ofLongList(list));
       else for (const { to } of edges) ids.push(to);
     }
-    return this.#from(sourceOfStart(start), ids.length === 0 ? sources : [this.#ofIds(ids), ...sources]);
+    return ids.length === 0 ? sources : [this.#ofIds(ids), ...sources];
   }
 
   /** Without a whole cache, a page would have to load all entities of its list twice: for its index and for the table. */
   #mayHaveTable({ type, length, columns }: WantedList, isOfType: boolean): boolean {
-    const { graph, limits } = this.read;
+    const { graph, limits } = this.#read;
     if (graph.isWhole(type)) return !isOfType || graph.countOfType(type) <= limits.tableRows;
     return !isOfType && length === Infinity && columns !== undefined;
   }
 
-  readonly #isIndexed = (condition: IndexCondition): boolean => columnOf(this.holders, condition) !== undefined;
+  readonly #isIndexed = (condition: IndexCondition): boolean => columnOf(this.#holders, condition) !== undefined;
 
   /**
    * Most pages check few entities, so what they ask about the ends of these is not worth a column, unless it names them. But a page gets its rules as
    * conditions only if most of its head is hidden.
    */
   #isTested(condition: Condition): boolean {
-    if (columnsFor(this.holders, condition) === null) return false;
+    if (columnsFor(this.#holders, condition) === null) return false;
     const ends = leafConditions([condition]).flatMap((each) => (each.kind === 'associated' ? [each.where] : []));
-    if (ends.length > 0 && !this.read.graph.isWhole(this.holders.type)) return false;
+    if (ends.length > 0 && !this.#read.graph.isWhole(this.#holders.type)) return false;
     const { length, ruleConditions } = this.#list;
     return length === Infinity || ruleConditions !== undefined || ends.flat().every(namesEnd);
   }
 
   /** They are sorted, so that queries share an index however they are written. */
   #keysAmong(equalities: readonly IndexCondition[]): readonly IndexCondition[] {
-    const { keyedProperties, keyedGroups } = this.read.limits;
+    const { keyedProperties, keyedGroups } = this.#read.limits;
     const taken: IndexCondition[] = [];
     let groups = 1;
     for (const each of equalities.toSorted((one, other) => (one.property < other.property ? -1 : 1))) {
@@ -300,45 +290,49 @@ class Planner implements SourceContext {
   }
 
   #ofIds(ids: readonly EntityId[]): Source {
-    const edgeTo = edgesIn(this);
-    const entries = [...new Set(ids)].map((id) => ({ id, edge: this.#isKnownUnlisted(id) ? null : edgeTo(id) }));
-    return this.#ofEntries(this.within === null ? entries : entries.filter(({ edge }) => edge !== null));
+    const { within } = this.#list;
+    const edgeTo = (id: EntityId) => (this.#isKnownUnlisted(id) ? null : edgeIn(this.#read, within, id));
+    const entries = [...new Set(ids)].map((id) => ({ id, edge: edgeTo(id) }));
+    return this.#ofEntries(within === null ? entries : entries.filter(({ edge }) => edge !== null));
   }
 
   /** Most posts are not liked by me. My own list shows that for all of them, and is more likely to be cached than each of theirs. */
   #isKnownUnlisted(id: EntityId): boolean {
-    const { read, within } = this;
+    const [read, { within }] = [this.#read, this.#list];
     const inverse = within?.isIntact === true && read.graph.declarations.associations?.get(within.association)?.inverse;
     if (!inverse || read.graph.view.association(id, inverse, within.from) !== null) return false;
     return read.association(id, inverse, within.from) === null;
   }
 
-  /** A page gets its bounds from the ranges, which also know the time of an edge. */
-  #ofEntries(entries: readonly Listed[]): Source {
-    const { keyed, bounds, tested } = this.#split;
-    const decided = this.#list.length === Infinity ? [...keyed, ...bounds, ...tested] : tested;
-    return entriesSource(this, entries, decided);
+  /** The ranges of a page decide its bounds and the type of each entity when they sort it. They also know the time of an edge. */
+  #ofEntries(all: readonly Listed[]): Source {
+    const [read, { keyed, bounds, tested }, { length, within }] = [this.#read, this.#split, this.#list];
+    const [where, list] = [
+      length === Infinity ? [...keyed, ...bounds, ...tested] : tested,
+      { holders: this.#holders, within },
+    ];
+    const isMatch = ({ id, edge }: Listed): boolean =>
+      read.meets(id, where, edge) !== false && (length < Infinity || hasType(read, list, id));
+    return { kind: 'entries', entries: all.filter(isMatch) };
   }
 
   #ofList(list: IndexedList): readonly Source[] {
-    if (this.#isReadByEdges(list)) {
-      const { keyed, bounds, tested } = this.#split;
-      return this.#from('edges', [edgesSource(this, firstPageOf(list, this.#list), [...keyed, ...bounds, ...tested])]);
-    }
+    const { keyed, bounds, tested } = this.#split;
+    if (this.#isReadByEdges(list))
+      return [{ kind: 'edges', first: firstPageOf(list, this.#list), where: [...keyed, ...bounds, ...tested] }];
     const edges = this.#start?.isMarked === true ? null : this.#edgesIfShort(list);
-    if (edges === null) return this.#ofLongList(list);
-    return this.#from('edges', [this.#ofEntries(edges.map((edge) => ({ id: edge.to, edge })))]);
+    return edges === null ? this.#ofLongList(list) : [this.#ofEntries(edges.map((edge) => ({ id: edge.to, edge })))];
   }
 
   /** All edges of a short list. Null if the list is long, or its count is not cached. */
   #edgesIfShort(list: IndexedList): readonly Association[] | null {
-    const { read } = this;
+    const read = this.#read;
     if ((read.cachedCount(list) ?? Infinity) > read.limits.shortList) return null;
     return read.list(list.from, list.association, read.limits.shortList + 1)?.edges ?? [];
   }
 
   #ofLongList(list: IndexedList): readonly Source[] {
-    const { read } = this;
+    const read = this.#read;
     const { from, association: type } = list;
     const { shortList } = read.limits;
     const count = read.cachedCount(list);
@@ -356,59 +350,55 @@ class Planner implements SourceContext {
 
   /** Whether the list is wanted in its own order, and an index would not help or cannot be built. */
   #isReadByEdges(list: IndexedList): boolean {
-    const [{ read }, { type, where, after }] = [this, this.#list];
+    const [read, { type, where, after }] = [this.#read, this.#list];
     const [order, other] = ordersOf(this.#list);
     if (order?.property !== edgeTime.name || other !== undefined || this.#start !== null) return false;
     const maySeek = read.graph.edges !== undefined && read.graph.isWhole(type);
     if (maySeek && (read.cachedCount(list) ?? 0) > read.limits.listRows) return true;
-    return this.rest === where && list.isIntact === true && (maySeek || (order.isDescending && after === null));
+    return this.#rest === where && list.isIntact === true && (maySeek || (order.isDescending && after === null));
   }
 
   #ofType(): readonly Source[] {
-    const { read } = this;
+    const read = this.#read;
     const { type, order, isOldestFirst } = this.#list;
     if (read.graph.isWhole(type)) this.#keySelective();
-    const ranges = this.ranges();
+    const ranges = this.#sortedRanges();
     if (read.graph.isWhole(type) || read.graph.indexes.find(defineIndex(ranges.shape, { kind: 'type' })))
       return this.#ofScope({ kind: 'type' });
     const head = { kind: 'indexed', type, order, ...(isOldestFirst && { isOldestFirst }), within: null } as const;
-    const heads = ranges.groups.flatMap((group) => {
+    return ranges.groups.flatMap((group) => {
       const query = { ...head, where: group.where, after: null, length: read.limits.head };
       const index = read.index(defineIndex(ranges.shape, { kind: 'head', group: group.prefix, query }));
-      return ranges.ofIndex(index, [group]).map((range) => rangeSource(this, range));
+      return ranges.ofIndex(index, [group]).map((range): Source => ({ kind: 'index', range }));
     });
-    return this.#from('index', heads);
   }
 
   /** A table is read as a whole. So that a page costs no more when other people's entities become more, an index finds those with a rare value. */
   #keySelective(): void {
-    const { graph, limits } = this.read;
+    const { graph, limits } = this.#read;
     const [{ tested }, scope] = [this.#split, { kind: 'type' } as const];
     const equalities = tested.filter(isEquality);
-    if (equalities.length === 0 || graph.countOfType(this.holders.type) <= limits.largeType) return;
+    if (equalities.length === 0 || graph.countOfType(this.#holders.type) <= limits.largeType) return;
     const columns = tested.length === 1 ? undefined : this.#table(scope);
     const shareOf = (each: Condition): number => (tested.length === 1 ? 0 : (columns?.shareOf(each) ?? 1));
     const [rarest] = equalities.toSorted((one, other) => shareOf(one) - shareOf(other));
     if (rarest === undefined || shareOf(rarest) > limits.keyedShare || rarest.values.length > limits.keyedGroups)
       return;
-    const isHeld = graph.indexes.named(defineIndex(sortedShape(this.holders, [ascending(rarest)], this.#list), scope));
-    if (isHeld === undefined && graph.indexes.ofType(this.holders.type).length >= limits.keyedIndexes) return;
+    const isHeld = graph.indexes.named(defineIndex(sortedShape(this.#holders, [ascending(rarest)], this.#list), scope));
+    if (isHeld === undefined && graph.indexes.ofType(this.#holders.type).length >= limits.keyedIndexes) return;
     this.#split = { ...this.#split, keyed: [rarest], tested: tested.filter((each) => each !== rarest) };
   }
 
   /** A long list or a type: its table if that leaves few entities or all are wanted, and otherwise its index in the order of the query. */
   #ofScope(scope: IndexScope): readonly Source[] {
-    const { read } = this;
+    const read = this.#read;
     const { length, columns: wanted } = this.#list;
     const { keyed, tested } = this.#split;
     const marked = this.#start?.isMarked === true ? this.#start.ids : null;
-    const rangesOf = () => this.ranges().ofIndex(read.index(defineIndex(this.ranges().shape, scope)));
+    const rangesOf = () => this.#sortedRanges().ofIndex(read.index(defineIndex(this.#sortedRanges().shape, scope)));
     const needsCells = wanted !== undefined && keyed.length === 0;
     if (tested.length === 0 && marked === null && !needsCells)
-      return this.#from(
-        'index',
-        rangesOf().map((range) => rangeSource(this, range)),
-      );
+      return rangesOf().map((range) => ({ kind: 'index', range }));
     const columns = this.#table(scope);
     if (columns === undefined) return [];
     const byShare = tested.map((each) => ({ each, share: columns.shareOf(each) })).sort((a, b) => a.share - b.share);
@@ -419,24 +409,16 @@ class Planner implements SourceContext {
     // Merged lists each give a share of the page. For that share, it passes over `taken * size / matches` rows of an index.
     const taken = length / Math.max(1, this.#start?.lists.length ?? 1);
     const sortedMax = Math.max(taken, Math.sqrt((taken * size) / read.limits.rowsPerSorted));
-    const all = keyed.length === 0 && expected <= sortedMax ? columnsSource(this, columns, tests) : null;
-    if (all !== null && all.count() <= 2 * sortedMax) return this.#from('columns', [all]);
-    return this.#from(
-      'index',
-      rangesOf().map((range) => rangeSource(this, range, { columns, tests })),
-    );
+    const slots = keyed.length === 0 && expected <= sortedMax ? columns.slotsPassing(tests) : null;
+    if (slots !== null && slots.length <= 2 * sortedMax) return [{ kind: 'columns', columns, slots }];
+    return rangesOf().map((range) => ({ kind: 'index', range, filter: { columns, tests } }));
   }
 
   #table(scope: IndexScope): ColumnRead | undefined {
-    const { read, holders } = this;
+    const [read, holders] = [this.#read, this.#holders];
     if (scope.kind === 'type' && read.graph.countOfType(holders.type) > read.limits.tableRows)
       return read.giveUp(reasons.tooMany);
     const index = read.tableOf(holders, scope, this.#columns);
     return index && new ColumnRead(read, index, holders);
-  }
-
-  #from(name: SourceName, sources: readonly Source[]): readonly Source[] {
-    this.read.source = name;
-    return sources;
   }
 }

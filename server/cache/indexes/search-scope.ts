@@ -7,8 +7,7 @@ import { checksPerTable, ColumnRead, columnsFor, testOfAll } from './column-read
 import type { IndexRead } from './index-read.ts';
 import type { KeptValues } from './kept-values.ts';
 import { startsOf } from './planner.ts';
-import { estimatedSize } from './start-sizes.ts';
-import { restOf, type Starts } from './starts.ts';
+import { estimatedSize, restOf, type Starts } from './starts.ts';
 
 interface SetOf<Member> {
   readonly size: number;
@@ -79,7 +78,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     const isMet = (this.#test ??= this.testOf(this.#where))(member);
     this.#matches -= 1;
     this.#failures += isMet ? -1 : 1;
-    if (!isMet && this.candidates === null && this.#failures >= this.read.limits.failedChecks) {
+    if (!isMet && this.candidates === null && this.#failures >= this.read.limits.few) {
       this.#failures = -Infinity;
       // The rules are the last conditions. What they lead back to is the client's own data.
       const { limits, stepsLeft } = this.read;
@@ -117,7 +116,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     if (this.#matches > many || !read.graph.isWhole(this.type)) return true;
     if (this.#matches <= few) return false;
     const listsMax = Math.min(lengthMax, Math.max(few, this.#matches / listedPerLookup));
-    return estimatedSize(read, this.#where, { lengthMax: listsMax, sizeMax }) <= sizeMax;
+    return estimatedSize(read, this.#where, listsMax) <= sizeMax;
   }
 
   #ofList(starts: Starts, list: IndexedList): Members {
@@ -128,7 +127,7 @@ export abstract class SearchScope<Member, Members extends SetOf<Member>> {
     read.ofValues.push(dependency);
     const kept = ofLists.get(key, () => version);
     if (kept !== undefined) return kept;
-    const ids = starts.idsOf({ lists: [list], ids: [] });
+    const ids = starts.meeting({ lists: [list], ids: [] });
     const all = this.setOf(this.#membersOf(ids));
     // An entity that is not in the index may come without a change of the list.
     if (read.isAnswered && all.size === ids.length) ofLists.set(key, version, all);

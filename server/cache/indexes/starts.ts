@@ -1,23 +1,13 @@
-/** Follows conditions backwards, from the entities or values that they name to the lists that hold all matches. */
+/** The reverse lookup of the planner. It takes the smallest start, checks all conditions on its way, and can also start from values. */
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { isAboutEdge, type AssociatedCondition } from '#server/graph/query/indexed-query.ts';
-import type { Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
-import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { hasReverseLookup } from '#server/graph/query/reverse-lookup.ts';
+import { isAboutEdge } from '#server/graph/query/indexed-query.ts';
+import type { Condition, Conditions, IndexCondition, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { hasReverseLookup, ReverseLookup, type Start } from '#server/graph/query/reverse-lookup.ts';
 import type { IndexRead } from './index-read.ts';
-import { listName } from './ordered-index.ts';
 import { ascending, isAbout, isComparison, isEquality } from './sorted-ranges.ts';
-import { estimatedSize } from './start-sizes.ts';
 
-/** All entities that meet some conditions are in these lists, or have one of these ids. */
-export interface Start {
-  readonly lists: readonly IndexedList[];
-  readonly ids: readonly EntityId[];
-  /** A condition that all of them meet. */
-  readonly met?: Condition;
-  /** The ids are too many to be read one by one. They are marked in the table of the list. */
-  readonly isMarked?: true;
-}
+/** On its way back, it builds indexes for at most this many lists of one step. */
+const indexedListsMax = 8;
 
 /** The conditions that the entities of a start may still fail. */
 export function restOf(where: Conditions, start: Start | null): Conditions {
@@ -27,98 +17,59 @@ export function restOf(where: Conditions, start: Start | null): Conditions {
 /** The first entities of a list. `start`: null for its own list or type. */
 type FirstIds = (list: Omit<IndexedQuery, 'kind'>, start: Start | null) => readonly EntityId[];
 
-export class Starts {
+export class Starts extends ReverseLookup {
   readonly #read: IndexRead;
   readonly #firstIds: FirstIds;
-  /** The most entities from which one step goes back. */
-  readonly #lengthMax: number;
 
   constructor(read: IndexRead, lengthMax: number, firstIds: FirstIds) {
+    super(read, lengthMax);
     this.#read = read;
-    this.#lengthMax = lengthMax;
     this.#firstIds = firstIds;
   }
 
-  /** The few entities from which the query can start. Null if no condition names few enough. `isUseful`: whether a condition may be the start. */
-  of(type: string, where: Conditions, isUseful?: (condition: Condition) => boolean): Start | null {
-    const named = where.find((condition) => condition.kind === 'ids');
-    if (named !== undefined) return { lists: [], ids: named.ids, met: named };
-    // The reverse lookup from a named entity is as long as its own data. A value may be that of everybody's.
-    for (const condition of [
-      ...this.smallestFirst(type, where.filter(hasReverseLookup)),
-      ...where.filter((each) => !hasReverseLookup(each)),
-    ]) {
-      const start = isUseful?.(condition) === false ? null : this.at(type, condition, where);
-      if (start !== null) return start;
-    }
-    return null;
+  override at(type: string, condition: Condition, all: Conditions): Start | null {
+    if (condition.kind === 'value') return this.#atValue(type, condition, all);
+    const start = super.at(type, condition, all);
+    if (start === null || condition.kind !== 'associated' || condition.where.some(isAboutEdge)) return start;
+    const countsAllEdges = condition.newest === undefined || this.#read.isSingle(condition.association);
+    return countsAllEdges ? { ...start, met: condition } : start;
   }
 
   /** Sorts conditions by how many entities they lead back to. Only a whole cache has the counts for that. */
   smallestFirst(type: string, where: Conditions): Conditions {
     if (where.length < 2 || !this.#read.graph.isWhole(type)) return where;
-    let sizeMax = Infinity;
+    let { lengthMax } = this;
     const sized = where.map((condition) => {
-      const size = estimatedSize(this.#read, [condition], { lengthMax: Math.min(this.#lengthMax, sizeMax), sizeMax });
-      sizeMax = Math.min(sizeMax, size);
+      const size = estimatedSize(this.#read, [condition], lengthMax);
+      // To go back from more entities than are reached already costs more than it can save.
+      lengthMax = Math.min(lengthMax, size);
       return { condition, size: Math.min(size, Number.MAX_VALUE) };
     });
     return sized.sort((one, other) => one.size - other.size).map(({ condition }) => condition);
   }
 
-  /** `all`: the conditions beside it. */
-  at(type: string, condition: Condition, all: Conditions): Start | null {
-    if (condition.kind === 'associated') return this.#atOwners(condition);
-    if (condition.kind === 'value') return this.#atValue(type, condition, all);
-    if (condition.kind !== 'any') return null;
-    const starts: Start[] = [];
-    // Without a whole cache, the database would have to find the entities with a value.
-    const mayUseValues = this.#read.graph.isWhole(type) || this.#lengthMax > this.#read.limits.few;
-    for (const where of condition.of) {
-      const start = this.of(type, where, (each) => each.kind !== 'value' || mayUseValues);
-      if (start === null) return null;
-      starts.push(start);
-    }
-    const isMet = starts.every(({ met }, nth) => met !== undefined && condition.of[nth]?.length === 1);
-    // Several grants of a rule often lead to the same lists.
-    const lists = new Map(starts.flatMap((each) => each.lists).map((list) => [listName(list), list]));
-    const ids = starts.flatMap((each) => each.ids);
-    return { lists: [...lists.values()], ids, ...(isMet && { met: condition }) };
-  }
-
-  /** How many entities it has at most. */
-  sizeOf({ lists, ids }: Start): number {
-    return lists.reduce((sum, list) => sum + (this.#read.cachedCount(list) ?? Infinity), ids.length);
-  }
-
-  /** Its entities, of whatever type. Some may come twice. The counts of its lists must be cached. */
-  idsOf({ lists, ids }: Start): readonly EntityId[] {
-    const all = [...ids];
-    for (const list of lists) {
-      const length = (this.#read.cachedCount(list) ?? 0) + 1;
-      for (const to of this.#read.ends(list.from, list.association, length) ?? []) all.push(to);
-    }
-    return all;
-  }
-
-  /** Those of `idsOf` that meet conditions, each once. */
-  meeting(start: Start, where: Conditions): readonly EntityId[] {
-    const all = this.idsOf(start);
-    const ids = start.lists.length + start.ids.length > 1 ? [...new Set(all)] : all;
+  /** Its entities that meet conditions. The counts of its lists must be cached. */
+  meeting(start: Start, where: Conditions = []): readonly EntityId[] {
+    const ids = this.idsOf(start, Infinity) ?? [];
     return where.length === 0 ? ids : ids.filter((id) => this.#read.meets(id, where) !== false);
   }
 
-  /** Finds the entities at the other end of the association, whose lists lead back. */
-  #atOwners(condition: AssociatedCondition): Start | null {
-    const { association, inverse, type, newest } = condition;
-    if (inverse === null) return null;
-    const where = condition.where.filter((each) => !isAboutEdge(each));
+  /** The reverse lookup from a named entity is as long as its own data. A value may be that of everybody's. */
+  protected override candidates(type: string, where: Conditions): Conditions {
+    const named = this.smallestFirst(type, super.candidates(type, where));
+    return [...named, ...where.filter((each) => !named.includes(each))];
+  }
+
+  protected override owners(type: string, stated: Conditions): readonly EntityId[] | null {
+    const where = stated.filter((each) => !isAboutEdge(each));
     const start = this.of(type, where);
-    const owners = start && this.#owners(type, where, this.#byAlternatives(type, where, start));
-    if (owners === null) return null;
-    const countsAllEdges = newest === undefined || this.#read.isSingle(association);
-    const lists = owners.map((from) => ({ from, association: inverse }));
-    return { lists, ids: [], ...(countsAllEdges && where.length === condition.where.length && { met: condition }) };
+    return start && this.#matches(type, where, this.#byAlternatives(type, where, start));
+  }
+
+  /** Without a whole cache, the database would have to find the entities with a value. */
+  protected override ofAlternative(type: string, where: Conditions): Start | null {
+    const mayUseValues = this.#read.graph.isWhole(type) || this.lengthMax > this.#read.limits.few;
+    return this.of(type, where, (each) => each.kind !== 'value' || mayUseValues);
   }
 
   /**
@@ -135,20 +86,19 @@ export class Starts {
     const ids: EntityId[] = [];
     for (const alternative of any.of) {
       const own = this.of(type, alternative, hasReverseLookup);
-      const found = own && this.#owners(type, alternative, own, limits.shortList);
+      const found = own && this.#matches(type, alternative, own, limits.shortList);
       if (found === null || ids.push(...found) > this.sizeOf(start)) return start;
     }
     return { lists: [], ids, met: any };
   }
 
-  /** The entities of the type that lead to the start. Null if they are too many. `checkedMax`: more take a plan. */
-  #owners(type: string, where: Conditions, start: Start, checkedMax = Infinity): readonly EntityId[] | null {
-    const [size, rest] = [this.sizeOf(start), restOf(where, start)];
-    if (size <= this.#lengthMax && (size <= checkedMax || rest.length === 0)) return this.meeting(start, rest);
+  /** The entities of the start that meet the conditions. Null if they are too many. `checkedMax`: more take a plan. */
+  #matches(type: string, where: Conditions, start: Start, checkedMax = Infinity): readonly EntityId[] | null {
+    const [read, size, rest] = [this.#read, this.sizeOf(start), restOf(where, start)];
+    if (size <= this.lengthMax && (size <= checkedMax || rest.length === 0)) return this.meeting(start, rest);
     if (size < Infinity && rest.length === 0) return null;
-    const length = this.#lengthMax + 1;
-    const owners = this.#firstIds({ type, within: null, where, order: null, after: null, length }, start);
-    return owners.length === length ? null : owners;
+    const long = start.lists.filter((list) => (read.cachedCount(list) ?? 0) > read.limits.shortList);
+    return long.length > indexedListsMax ? null : this.#allOf({ type, where, order: null }, start);
   }
 
   /** Few entities may have such values, wherever they are in the order of the query. */
@@ -157,9 +107,30 @@ export class Starts {
     if (!isRange || !this.#read.graph.declarations.entities.has(type)) return null;
     const order = ascending(condition);
     const where = all.filter((each) => each === condition || (isComparison(each) && isAbout(each, order)));
-    const length = this.#lengthMax + 1;
-    const list = { type, within: null, where, order: isEquality(condition) ? null : order, after: null, length };
-    const ids = this.#firstIds(list, null);
-    return ids.length === length ? null : { lists: [], ids, met: condition };
+    const ids = this.#allOf({ type, where, order: isEquality(condition) ? null : order }, null);
+    return ids && { lists: [], ids, met: condition };
+  }
+
+  #allOf(list: Pick<IndexedQuery, 'type' | 'where' | 'order'>, start: Start | null): readonly EntityId[] | null {
+    const ids = this.#firstIds({ ...list, within: null, after: null, length: this.lengthMax + 1 }, start);
+    return ids.length > this.lengthMax ? null : ids;
+  }
+}
+
+/** At most this many entities meet the conditions. Infinity if that is not known. It reads no entity, and no answer depends on what it reads. */
+export function estimatedSize(read: IndexRead, where: Conditions, lengthMax: number): number {
+  const unrecorded = read.another();
+  const estimate = new Estimate(unrecorded, lengthMax);
+  const start = estimate.of('', where);
+  read.charge(Math.min(unrecorded.steps, read.stepsLeft / 2));
+  return start !== null && estimate.isKnown ? estimate.sizeOf(start) : Infinity;
+}
+
+/** It tries each condition, and takes the smallest start. */
+class Estimate extends ReverseLookup {
+  override of(type: string, where: Conditions): Start | null {
+    if (where.some(({ kind }) => kind === 'ids')) return super.of(type, where);
+    const starts = this.candidates(type, where).flatMap((each) => this.at(type, each, where) ?? []);
+    return starts.sort((one, other) => this.sizeOf(one) - this.sizeOf(other))[0] ?? null;
   }
 }

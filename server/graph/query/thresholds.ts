@@ -4,7 +4,10 @@ import { bound } from '../bound.ts';
 export const thresholds = {
   /** Up to this many entities are read and sorted one by one. A longer list gets indexes. */
   shortList: bound(32, { small: 1 }),
-  /** A list starts from the lists that a condition leads back to: at once if they are `few`, and up to `many` if its own order has failed. */
+  /**
+   * A list starts from the lists that a condition leads back to: at once if they are `few`, and up to `many` if its own order has failed.
+   * For a search, that is when `few` more entities have failed its conditions than have met them.
+   */
   few: bound(32, { small: 2 }),
   many: bound(1_000, { small: 8 }),
   /** Within a list, the entities that a condition leads back to are looked up if the list has this many times more. */
@@ -13,11 +16,9 @@ export const thresholds = {
   marked: bound(16_000, { small: 12 }),
   /** A search looks only among that many, too, if they are at most this share of its type. */
   searchedShare: 3 / 4,
-  /** It starts from `few` lists at once, and from `many` when this many more entities have failed its conditions than have met them. */
-  failedChecks: bound(32, { small: 2 }),
   /** It splits the texts of its candidates into words, if that is less work than passing over this many rows of the index for each. */
   rowsPerSplit: bound(32, { small: 1 }),
-  /** This many edges are read of a list in its own order, before an index is. */
+  /** The most edges that are loaded of a list in its own order, or read of it at once. */
   edges: bound(2_000, { small: 6 }),
   /** Reading and sorting an entity costs as much as passing over this many rows of an index. */
   rowsPerSorted: 20,
