@@ -1,7 +1,8 @@
 // Goal: with the real bounds, answers from the client's sets are right, also from the response cache and in live queries.
 // Method: people befriend and block each other at random. Plain loops over sets give the expected answers.
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
+import { IndexRead } from '#server/cache/indexes/index-read.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { askWithPlan, createIn, untilWhole } from './planned-graph.ts';
 
@@ -158,3 +159,27 @@ test('the edges of the built-in feed have the properties of their associations',
     }
   }
 }, 60_000);
+
+test('the third degree is found without the planner, and not through a hidden friend', async () => {
+  await using graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
+  const ids = await createIn(graph, 108, (number) => ({ createPerson: { handle: `p${number}`, number } }));
+  // The client 47 knows 40 to 45, and has blocked 40. Person 46 knows 0 to 39, who all know each other.
+  const circle = people.filter((number) => number < 40).toReversed();
+  const pairs = [
+    ...[40, 41, 42, 43, 44, 45].map((friend) => [47, friend]),
+    ...circle.flatMap((one) => [[46, one], ...circle.slice(0, one).map((other) => [one, other])]),
+    // So the friends of the client have too many friends to start from these.
+    ...ids.slice(48).flatMap((_, nth) => [41, 42, 43, 44, 45].map((friend) => [48 + nth, friend])),
+    ...circle.filter((one) => one % 8 < 6).map((one) => [one, 40 + (one % 8)]),
+  ];
+  const edges = pairs.map(([from = 0, to = 0]) => ({ from: ids[from], type: 'knows', to: ids[to] }));
+  await createIn(graph, edges.length, (nth) => ({ addAssociation: edges[nth] }));
+  await createIn(graph, 1, () => ({ addAssociation: { from: ids[47], type: 'blocks', to: ids[40] } }));
+  await untilWhole(graph);
+  using planned = vi.spyOn(IndexRead.prototype, 'meets');
+  const third = `friends(first: 7, where: { friends: { some: ${myFriend} } }) { nodes { number } }`;
+  expect(await graph.as('p47').query(`{ person(handle: "p46") { ${third} } }`)).toEqual({
+    person: { friends: { nodes: [37, 36, 35, 34, 33, 29, 28].map((number) => ({ number })) } },
+  });
+  expect(planned).not.toHaveBeenCalled();
+});

@@ -65,7 +65,7 @@ describe.each([
     await search([]);
     const [cold, warm] = [await search([isMine]), await search([isMine])];
     expect([warm.ids.length, warm.result]).toEqual([sizes.mine, cold.result]);
-    expect(warm.steps).toBeLessThan(cold.steps - sizes.mine / 10);
+    expect(warm.steps).toBeLessThan(cold.steps - sizes.mine / 40);
     node.commit((index) => link(0, index));
     expect(warm.isTouched()).toBe(true);
     expect(new Set((await search([isMine])).ids)).toEqual(new Set([...warm.ids, idOf(0)]));

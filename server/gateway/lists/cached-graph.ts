@@ -14,6 +14,9 @@ export const loopEnded = new Error('the loop cannot go on');
 /** The value for which `loopEnded` was thrown last. */
 let missed: Promise<unknown> | null = null;
 
+/** Reading this many ends of a list counts as one look-up. */
+const endsPerLookup = 32;
+
 const emptyList: ListPrefix = { edges: [], complete: true };
 
 export function inMemory<Value>(value: MaybePromise<Value>): Value {
@@ -81,6 +84,22 @@ export class CachedGraph implements ScannedGraph {
   withStoredEnds(ids: readonly EntityId[], type: AssociationType): EntryIds {
     const ends = ids.map((id) => this.#known(this.#context.unfiltered.newest(id, type, 'to')));
     return { ids: ids.filter((_, nth) => ends[nth] !== null), ends: ends.filter((end) => end !== null) };
+  }
+
+  /** The same graph for intersecting lists of any length. Their stored ends are compared, and rules are decided only for the common ones. */
+  intersecting(): ScannedGraph {
+    return {
+      hasSpareEnds: true,
+      charge: (steps) => this.charge(steps),
+      entity: (id) => this.entity(id),
+      list: (from, type, length) => this.list(from, type, length),
+      newest: (from, type) => this.newest(from, type),
+      association: (from, type, to) => this.association(from, type, to),
+      ends: (from, type, length) => {
+        const { ids } = this.#known(this.#context.unfiltered.ends(from, type, length));
+        return this.charge(ids.length / endsPerLookup) && ids;
+      },
+    };
   }
 
   /** The graph with its hidden associations, within the same bound. */

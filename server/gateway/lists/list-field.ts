@@ -120,7 +120,10 @@ export class ListField {
     this.#isIntact = isIntact(context, association);
     this.#isWhole = context.unfiltered.holdsAll(plan.type);
     this.#graph = new CachedGraph(context);
-    this.#scan = new Scan(context.inForce, this.#graph, {
+    // With such conditions `isMe` is the same in all rows, so these can share what leads back from the client.
+    const isFrozen = loop.meetsSets && this.#isWhole;
+    this.#scan = new Scan(context.inForce, isFrozen ? this.#graph.intersecting() : this.#graph, {
+      isFrozen,
       parameters: this.#parameters,
       knownEdge: (from, type, to) => this.#seesEdge(from, type, to),
     });
@@ -344,6 +347,7 @@ export class ListField {
     const reader = this.#context.unfiltered;
     const graph = {
       list: (from: EntityId, type: string, length: number) => inMemory(reader.list(from, type, length)),
+      ends: (from: EntityId, type: string, length: number) => inMemory(reader.ends(from, type, length)).ids,
       cachedCount: ({ from, association }: IndexedList) => reader.cachedCount(from, association),
     };
     return this.#unplanned(() => reverseLookup(start, { graph, parameters: this.#parameters }, lengthMax));

@@ -32,6 +32,11 @@ export interface LoopPlan {
    * does. A set of the client decides them (`ClientSets`). A stored entry that fails them is no match under any rules.
    */
   readonly inSets: Conditions;
+  /**
+   * Each condition about associations asks whether a list of the entry meets a set of the client, as "a friend of it is my
+   * friend" does. Many entries of a network do, so the head of a long list is tried.
+   */
+  readonly meetsSets: boolean;
   /** What the loop reads of each entry, if that is the same for all clients. */
   readonly shared: SharedRead | null;
   /** A condition is about the time or the properties of the entry's edge, so its id is not enough. */
@@ -73,7 +78,7 @@ export function planLoop(declarations: Declarations, list: AssociationDeclaratio
   const shared = planConditions(declarations, list, exclusion.shared);
   return {
     ...shared,
-    isDense: !shared.where.some(hasReverseLookup),
+    isDense: shared.meetsSets || !shared.where.some(hasReverseLookup),
     exclusion: { ...exclusion, where: withCombinations(declarations, exclusion.where) },
   };
 }
@@ -95,16 +100,19 @@ function planConditions(
     isKeyed: paths.every((path) => namesClient(path) || search([path]).combination !== undefined),
   };
   const [own, inSets] = [where.filter((each) => !followsAssociation([each])), where.filter(endsInSet)];
+  const followed = where.filter((each) => followsAssociation([each]));
+  const meetsSets = followed.length > 0 && followed.every(meetsSet);
   return {
     where,
     own,
-    associated: where.filter((each) => followsAssociation([each])),
+    associated: followed,
     search: search(where),
     start: start ? [start] : null,
     inSets,
+    meetsSets,
     shared: sharedRead(own, inSets),
     needsEdges: where.some(isAboutEdge),
-    isDense: where.some(({ kind }) => kind === 'not') && !where.some(hasReverseLookup),
+    isDense: meetsSets || (where.some(({ kind }) => kind === 'not') && !where.some(hasReverseLookup)),
     namesEnds: !ofClient && where.some((each) => each.kind === 'associated' && hasReverseLookup(each)),
     ofClient: ofClient || null,
   };
@@ -136,6 +144,14 @@ function sharedRead(own: Conditions, [first, second]: Conditions): SharedRead | 
 function endsInSet(condition: Condition): boolean {
   if (condition.kind !== 'associated' || condition.where.some(isAboutEdge)) return false;
   return condition.where.length === 1 && condition.where.every(condition.newest === 1 ? endsInSet : namesClient);
+}
+
+function meetsSet(condition: Condition): boolean {
+  if (condition.kind !== 'associated' || condition.newest !== undefined || !hasReverseLookup(condition)) return false;
+  const [only, other] = condition.where;
+  return (
+    only?.kind === 'associated' && other === undefined && followsList(only) && endsInSet(only) && leadsToClient(only)
+  );
 }
 
 function followsList(condition: Condition): boolean {

@@ -110,6 +110,13 @@ export class StepConditions {
     return holds;
   }
 
+  /** Those whose stored values meet the conditions of the step, which must be about nothing else. It decides no rule. */
+  mayAdmit({ where }: ThroughStep, ids: readonly EntityId[]): MaybePromise<readonly EntityId[]> {
+    const { declarations, unfiltered } = this.#context;
+    const scanned = new ScannedReader(unfiltered, declarations);
+    return unfiltered.work.filter(ids, (id) => scanned.holdsFor(id, where));
+  }
+
   #of(step: ThroughStep) {
     return this.#steps.getOrInsertComputed(step, () => {
       const { toType: type, where } = step;

@@ -2,6 +2,8 @@
 import type { ListEnds } from '#server/graph/cache-key.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { AssociationStep, FieldStep, ThroughField, ThroughStep } from '#server/graph/through-fields.ts';
 import { quickItems } from '../context/long-work.ts';
@@ -45,6 +47,11 @@ const arrivalOf = oncePer((step: ThroughStep): AssociationType | null => {
   const [first = null, ...others] = step.field.paths.map(({ steps }) => steps.slice(-1).map(arrivalOf)[0] ?? null);
   return others.every((other) => other === first) ? first : null;
 });
+
+const isAboutValues = oncePer(
+  (where: Conditions) =>
+    where.length > 0 && leafConditions(where).every((each) => each.kind === 'value' && !each.isOfAssociation),
+);
 
 export class Walk {
   readonly reader: PathReader;
@@ -221,10 +228,30 @@ export class Walk {
     const read = (from: EntityId): MaybePromise<void> => {
       const nth = next++;
       if (taken.size > most) return void (this.isCut = true);
-      const list = this.#oldestSeen(from, step) ?? reader.whole(graph, from, step.type, width, length);
+      const list =
+        this.#oldestSeen(from, step) ??
+        (isWhole ? this.#preselected(from, step, width) : undefined) ??
+        reader.whole(graph, from, step.type, width, length);
       return andThen(list, (ends) => takeWithin(nth, ends));
     };
     return reader.work.map(ids, read);
+  }
+
+  /** A whole list without the ends whose values fail the step, so that no rule is decided for these. Undefined if that spares nothing. */
+  #preselected(from: EntityId, step: AssociationStep, width: number): MaybePromise<ListEnds> | undefined {
+    const [{ reader }, { type }] = [this, step];
+    const { conditions, context, unfiltered, visible } = reader;
+    if (this.#isExcept || !isAboutValues(step.where) || context.wasList(type)) return undefined;
+    if ((unfiltered.cachedCount(from, type) ?? Infinity) > width || context.checksEntries(from, type) !== true)
+      return undefined;
+    return andThen(reader.whole(unfiltered, from, type, width, width + 1), ({ ids, times, complete }) => {
+      if (!complete || ids.length > width) return reader.whole(visible, from, type, width, width + 1);
+      const seen = andThen(conditions.mayAdmit(step, ids), (some) => context.visibleEndsAmong(from, type, some));
+      return andThen(seen, (kept) => {
+        const isKept = new Set(kept);
+        return { ids: kept, times: times.filter((_, nth) => isKept.has(ids[nth] ?? from)), complete };
+      });
+    });
   }
 
   /** Undefined if the step follows the newest entries of this list. */

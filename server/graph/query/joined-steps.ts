@@ -13,7 +13,8 @@ function joinedWithin(condition: Condition): Condition | Conditions {
   if (condition.kind === 'not' || isStep(condition)) return { ...condition, where: withJoinedSteps(condition.where) };
   if (condition.kind !== 'any') return condition;
   const of = joined(condition.of.map(withJoinedSteps).flatMap(alternativesOf), either);
-  return only(of) ?? { kind: 'any', of };
+  // Searching a list of each entity costs the most, so another alternative may spare it.
+  return only(of) ?? { kind: 'any', of: of.toSorted((one, other) => +one.some(isList) - +other.some(isList)) };
 }
 
 function alternativesOf(where: Conditions): readonly Conditions[] {
@@ -52,6 +53,10 @@ function either(first: Conditions, second: Conditions): Conditions | null {
 
 function isStep(condition: Condition | undefined): condition is AssociatedCondition & { readonly newest: 1 } {
   return condition?.kind === 'associated' && condition.newest === 1;
+}
+
+function isList(condition: Condition): boolean {
+  return condition.kind === 'associated' && condition.newest !== 1;
 }
 
 function areAlike(one: AssociatedCondition, other: AssociatedCondition): boolean {

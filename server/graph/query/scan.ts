@@ -36,6 +36,8 @@ export interface ScannedGraph extends Meter {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   /** Their ends, if these are faster to read. */
   ends?(from: EntityId, type: AssociationType, length: number): readonly EntityId[] | undefined;
+  /** Whether `ends` may have more than the graph does, so that only `association` proves an edge. */
+  readonly hasSpareEnds?: boolean;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   /** The end of the newest edge. Null if the list is empty. */
   newest(from: EntityId, type: AssociationType): EntityId | null | undefined;
@@ -402,7 +404,7 @@ class ListSearch {
     source.reverseLookups?.set(this, way);
     const lengthMax = prefersDatabase(source.graph) ? beforeDatabaseMax : associatedMax;
     const longer = (length: number): number => Math.min(growth * length, lengthMax);
-    for (let length = headLength; ; length = longer(length)) {
+    for (let length = Math.max(headLength, way.all?.size ?? 0); ; length = longer(length)) {
       // The reverse lookup serves all lists, so it may cost as much as these have together.
       const worth = way.checked > longer(way.exceeds) ? Math.max(length, longer(way.exceeds)) : length;
       if (way.entriesOf === null && way.exceeds < worth && !this.#goBack(way, worth, source)) return undefined;
@@ -427,13 +429,13 @@ class ListSearch {
 
   /** For "a friend of mine is among Bob's friends", it intersects the two lists, and checks only what both have. */
   #hasMatchAmong(from: EntityId, listed: readonly Listed[], way: ReverseLookup, source: Source): Truth {
-    const { all } = way;
-    if (all !== undefined)
-      return this.#hasOneOf(
-        from,
-        listed.filter((each): each is EntityId => typeof each === 'number' && all.has(each)),
-        source,
+    const isUnproven = source.graph.hasSpareEnds === true && !this.#needsEdges;
+    if (way.all !== undefined || isUnproven) {
+      const common = listed.filter(
+        (each): each is EntityId => typeof each === 'number' && way.all?.has(each) !== false,
       );
+      return this.#hasOneOf(from, common, source, !isUnproven);
+    }
     const isMet = this.#hasMatch(from, listed, source);
     if (isMet !== undefined) way.checked += listed.length;
     return isMet;
@@ -458,9 +460,12 @@ class ListSearch {
     return true;
   }
 
-  #hasOneOf(from: EntityId, entries: readonly EntityId[], source: Source): Truth {
+  /** `areListed`: their edges are known to exist. */
+  #hasOneOf(from: EntityId, entries: readonly EntityId[], source: Source, areListed = false): Truth {
     const isMatch = (to: EntityId) =>
-      this.#isMatch(source.graph.association(from, this.#condition.association, to), source);
+      areListed
+        ? this.#isMatchAt(to, null, source)
+        : this.#isMatch(source.graph.association(from, this.#condition.association, to), source);
     return this.#someInParts(entries, isMatch, (part) => `${from} to ${part.join()}`, source);
   }
 

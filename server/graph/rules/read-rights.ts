@@ -93,15 +93,11 @@ export class ReadRights {
     this.#entities = entities;
     this.#rules = new Map([...entities.keys()].map((type) => [type, rules?.types.get(type)?.read ?? noRule]));
     for (const { type, properties, key, keyBefore, unique = [], combinations = [] } of entities.values()) {
-      const keys = [
-        key,
-        keyBefore,
-        ...unique,
-        ...combinations.flatMap((each) => each.properties.map(({ name }) => name)),
-      ];
+      const combined = combinations.flatMap((each) => each.properties.map(({ name }) => name));
+      const keys = new Set([key, keyBefore, ...unique, ...combined]);
       const guarded = [...properties.values()].flatMap((property) => {
         const rule = rules?.properties.get(type)?.get(property.name)?.read ?? noRule;
-        const isFoundBy = property.isIndexed === true || keys.includes(property.name);
+        const isFoundBy = property.isIndexed === true || keys.has(property.name);
         return isOpen(rule) ? [] : { property, rule, indexes: formsOf(property).map((form) => form.key), isFoundBy };
       });
       if (guarded.length > 0) this.#guarded.set(type, guarded);
