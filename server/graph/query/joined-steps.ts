@@ -6,15 +6,14 @@ import type { AssociatedCondition, Condition, Conditions } from './indexed-query
 
 /** Conditions that the same entities meet. Those about lists stay as they are, since the database may have to decide them. */
 export function withJoinedSteps(where: Conditions): Conditions {
-  return joined(where.flatMap(joinedWithin), both);
+  return joined(where.flatMap(joinedWithin), both).toSorted((one, other) => +isSearch(one) - +isSearch(other));
 }
 
 function joinedWithin(condition: Condition): Condition | Conditions {
   if (condition.kind === 'not' || isStep(condition)) return { ...condition, where: withJoinedSteps(condition.where) };
   if (condition.kind !== 'any') return condition;
   const of = joined(condition.of.map(withJoinedSteps).flatMap(alternativesOf), either);
-  // Searching a list of each entity costs the most, so another alternative may spare it.
-  return only(of) ?? { kind: 'any', of: of.toSorted((one, other) => +one.some(isList) - +other.some(isList)) };
+  return only(of) ?? { kind: 'any', of: of.toSorted((one, other) => +one.some(isSearch) - +other.some(isSearch)) };
 }
 
 function alternativesOf(where: Conditions): readonly Conditions[] {
@@ -55,8 +54,11 @@ function isStep(condition: Condition | undefined): condition is AssociatedCondit
   return condition?.kind === 'associated' && condition.newest === 1;
 }
 
-function isList(condition: Condition): boolean {
-  return condition.kind === 'associated' && condition.newest !== 1;
+/** Searching a list of each entity costs the most. So it comes last, where other conditions may spare it. */
+function isSearch(condition: Condition): boolean {
+  return (
+    condition.kind === 'associated' && condition.newest !== 1 && !condition.where.some(({ kind }) => kind === 'ids')
+  );
 }
 
 function areAlike(one: AssociatedCondition, other: AssociatedCondition): boolean {
