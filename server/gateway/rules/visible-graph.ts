@@ -35,6 +35,7 @@ export class VisibleGraph implements GraphReader {
   /** Null if plans are asked for, since each must name its source. */
   readonly #counts: Map<AssociationType, RunMemo<EntityId, number>> | null;
   readonly #questions = new Map<AssociationType, ListQuestion>();
+  #groups: RunMemo<string, StoreResult> | undefined;
   #runOfQuestions = 0;
   readonly #firstQuestion: (type: AssociationType) => ListQuestion;
 
@@ -224,7 +225,14 @@ export class VisibleGraph implements GraphReader {
 
   /** The results of this and the next two methods depend on who the client is. So a cached part records each as one decision. */
   withRules(query: QueryWithConditions): MaybePromise<StoreResult> {
-    return perform(this.#lists.withRules(query));
+    if (query.kind !== 'groups' || this.#counts === null) return perform(this.#lists.withRules(query));
+    return this.#groupsOnce(query);
+  }
+
+  /** A client who does not agree with the groups of a cached answer has computed its own already. */
+  #groupsOnce(query: QueryWithConditions): MaybePromise<StoreResult> {
+    this.#groups ??= new RunMemo(this.#reader);
+    return this.#groups.get(JSON.stringify(query), () => perform(this.#lists.withRules(query)));
   }
 
   countUnderRules(from: EntityId, type: AssociationType): MaybePromise<number> {
