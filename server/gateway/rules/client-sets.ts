@@ -13,7 +13,7 @@ const ownListLengths = new Map([
   [128, 8_192],
 ]);
 
-/** Searching this many ids takes about as long as adding one to a `Set`. */
+/** Rules search a list of up to this many ids. They ask too seldom to pay for a `Set`. */
 const searchedMax = bound(256, { small: 1 });
 
 type Ids = ReadonlySet<EntityId> | readonly EntityId[];
@@ -59,6 +59,7 @@ export class ClientSets {
   /** As `hasEdge`, for a caller that can wait and has many entities to check. It loads the client's list. */
   loadHasEdge(from: EntityId, type: AssociationType): MaybePromise<boolean | undefined> {
     const known = this.#sets.get(type);
+    if (Array.isArray(known)) this.#sets.set(type, new Set(known));
     const length = typeof known === 'number' ? ownListLengths.get(known) : undefined;
     const set = this.#leadingTo(type);
     const inverse = set !== null || length === undefined ? null : this.#inverseOf(type);
