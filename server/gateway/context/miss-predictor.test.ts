@@ -29,7 +29,7 @@ test('what is usually missed of the same entity comes with the first miss, but o
     listOf(id, 'comments', 10_001),
     listOf(id + 1_000, 'ofAnother'),
     { kind: 'association', from: id as EntityId, type: 'likes', to: 7 as EntityId } as const,
-    ...(id % 8 === 0 ? [listOf(id, 'rare'), listOf(id, 'rare', 4), listOf(id, 'rare', 16)] : []),
+    ...(id % 16 === 0 ? [listOf(id, 'rare'), listOf(id, 'rare', 4), listOf(id, 'rare', 16)] : []),
   ];
   expect(run(newField(), 20, later)).toEqual([
     listOf(20, 'author'),

@@ -22,8 +22,8 @@ interface Row {
 
 /** A row is learned from the first operations of each cycle. They load nothing ahead, since that would hide their misses. */
 const cycle = { operations: bound(512, { small: 8 }), learning: bound(16, { small: 1 }) };
-/** A miss costs about three times as much as a value that is loaded in vain. */
-const shareMin = 1 / 3;
+/** A value is loaded ahead if this share of the entities missed it. Most others are known to lack it, so little is loaded in vain. */
+const shareMin = 1 / 8;
 const listLengths = { max: 33, forEdge: 12 };
 const followersMax = 16;
 
