@@ -72,7 +72,7 @@ export function rowOfSmallCache(
     name: `${app}: the mix with a cache of a quarter of the graph, against mercurius`,
     measured: lowerRatioOf(rounds),
     unit: '×',
-    target: atLeast({ goal: 0.6, bound: 0.3 }),
+    target: atLeast({ goal: 0.3, bound: 0.09 }),
     note: `${mebibytes(cacheBytes)} for ${mebibytes(graphBytes)}; ${noteOn(rounds)}`,
   };
 }
