@@ -115,7 +115,7 @@ export class RandomTools {
         const order = { sumOf: this.pick([null, price.name]), ...this.#direction() };
         return { kind, type, within, where, by, of, ...(this.random() < 0.6 && { order }), length: this.pick([2, 20]) };
       }
-      return where.length === 0 ? { kind: 'count-of-type', type } : { kind, type, within, where };
+      return { kind, type, within, where };
     }
     const type = this.pick(['Manual', 'Guide', 'Guide', ...(kind === 'rank' ? [] : ['Tool', 'Person'])]);
     const text = this.pick(['säge', 'akku', 'akk', 'sage akku', 'schraub', 'hamer', 'akku sege', 'пил', '野']);

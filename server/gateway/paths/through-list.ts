@@ -211,8 +211,9 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     const ends = yield* waitFor(walk.ends());
     const asked = { walk, ends, order, where, sign, since, until, isReadable: this.#seen?.isReadable ?? isTrue };
     const names = namingCondition(asked) === undefined ? null : 'entries';
-    // Several lists are merged whatever their lengths are. A single one is read as an ordinary list is.
-    const selects = ends.listCount === 1 && (ends.field.checksEnds || where.some(({ kind }) => kind !== 'not'));
+    // Several lists are merged whatever their lengths are. A single one is read as an ordinary list is, unless its entries would have to be loaded for that.
+    const isSingle = ends.listCount === 1 && ends.reader.unfiltered.holdsAll(ends.field.itemType);
+    const selects = isSingle && (ends.field.checksEnds || where.some(({ kind }) => kind !== 'not'));
     const queries = names === null && (this.isSorted || selects) ? yield* queriesOf(asked) : undefined;
     const { length = 0, work = 'conditions' } = queries ?? {};
     const isDense = length <= wholeLengths[work];

@@ -106,7 +106,9 @@ export class SelectedList {
   #atLeastFirst(length: number): readonly Association[] {
     const { from, association } = this.#within;
     // One more shows whether the list ends there.
-    const stream = new HeadStream<Association, never>((wanted) => new Ready(this.#whole.list(from, association, wanted + 1)));
+    const stream = new HeadStream<Association, never>(
+      (wanted) => new Ready(this.#whole.list(from, association, wanted + 1)),
+    );
     const fill = new PageFill<Association, never>(stream, (edges) => new Ready(this.#matches(edges)), checkedMax);
     for (const source of this.#planOf(this.#orders.length === 0 ? 'head' : 'all')) {
       if (source === 'named' || source === 'all') return this.#matches(this.#entriesOf(source));
