@@ -59,6 +59,9 @@ const comparingStepsMax = bound(1_000, { small: 2 });
 /** If the graph does not fit, indexes may displace values. A row is much smaller than its entity, which would have to be loaded to build it again. */
 const indexShareWhenFull = 3 / 5;
 
+/** The most that `HeadTimes` takes. A larger table would take too long to grow. */
+const heads = { share: 1 / 128, shareIfFull: 1 / 8, bytesMax: 16 * 2 ** 20 };
+
 const noEnds: ListEnds = { ids: [], times: [], complete: true };
 const noEdges: ListPrefix = { edges: [], complete: true };
 
@@ -78,7 +81,7 @@ export class GraphCache implements GraphView {
   readonly #onNearlyFull: GraphCacheOptions['onNearlyFull'];
   readonly #records: CacheRecords;
   readonly #past: PastValues;
-  #heads: HeadTimes;
+  readonly #heads: HeadTimes;
   /** The indexes of records marked as ahead. Invariant: each is greater than P. */
   readonly #asOfIndexes = new Map<number, LogIndex>();
   #appliedIndex: LogIndex;
@@ -93,7 +96,7 @@ export class GraphCache implements GraphView {
   constructor({ bytesMax, horizon, onNearlyFull, indexHeapBytesMax }: GraphCacheOptions) {
     this.tail = new Tail(horizon);
     this.#past = new PastValues(this.tail);
-    this.#heads = new HeadTimes(bytesMax);
+    this.#heads = new HeadTimes(Math.min(bytesMax * heads.share, heads.bytesMax));
     this.#appliedIndex = horizon;
     this.#onNearlyFull = onNearlyFull;
     this.indexes = new CachedIndexes(() => this.#indexBytesMax, indexHeapBytesMax);
@@ -225,7 +228,9 @@ export class GraphCache implements GraphView {
     if (time === undefined) {
       const found = this.#newest(from, type, name);
       if (found === undefined) return undefined;
-      this.#heads.set(from, type, (time = found ?? noHead));
+      time = found ?? noHead;
+      // A full cache knows most empty lists from its filter, which takes less space.
+      if (found !== null || !this.hasBeenFull) this.#heads.set(from, type, time);
     } else this.#hits += 1;
     if (time === noHead) return null;
     return after === undefined || time < after.time ? time : this.#newest(from, type, name, after);
@@ -296,6 +301,8 @@ export class GraphCache implements GraphView {
   fill(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): boolean {
     const rolled = this.rollForward({ key, value, from: asOfIndex });
     if (rolled === undefined) return false;
+    const head = rolled.kind === 'list' && asOfIndex <= this.#appliedIndex ? rolled.prefix.edges[0] : undefined;
+    if (head !== undefined && this.hasBeenFull) this.#heads.set(head.from, head.type, head.time);
     const found = this.#records.recordOf(key);
     if (found < 0 && this.coverage.covers(key)) return true;
     if (found < 0 && key.kind === 'count' && this.#tellsCount(this.#records.listRecord(key.from, key.type), rolled))
@@ -421,7 +428,7 @@ export class GraphCache implements GraphView {
 
   #onFull(): void {
     this.coverage.setPartial();
-    this.#heads = new HeadTimes(this.bytesMax, 'full');
+    this.#heads.bytesMax = Math.min(this.bytesMax * heads.shareIfFull, heads.bytesMax);
   }
 
   /** Looks for the value in the tail, and caches it if it is found there. Returns whether it was. */

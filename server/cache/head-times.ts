@@ -1,32 +1,31 @@
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { mix } from '#server/graph/mix.ts';
 
-/** The owner of a list, the number of its type, and its time. */
-const numbersPerSlot = 3;
-/** Beside a cache that has space, the table takes at most 1/170 of its size. A full one gives it 1/21, since a time then saves loading the list. */
-const sizes = {
-  withSpace: { cacheBytesPerSlot: 4_096, slotsMax: 65_536 },
-  full: { cacheBytesPerSlot: 512, slotsMax: 2 ** 22 },
-};
+/** A slot has the owner of a list and its time. The slots of a bucket fill one line of the processor's cache. */
+const slotsPerBucket = 4;
+const numbersPerBucket = 2 * slotsPerBucket;
+const bucketBytes = numbersPerBucket * Float64Array.BYTES_PER_ELEMENT;
+const bucketsMin = 16;
 
 /** The time of an empty list. */
 export const noHead = Number.NEGATIVE_INFINITY;
 
 /**
  * Remembers the time of the newest edge of some lists. A feed asks hundreds of lists for it. Their records and edges lie all
- * over the memory, and this table needs one access for each. A list replaces the one that has had its slot.
+ * over the memory, and this table needs one access for each. In a full cache, a time also saves loading its list.
  */
 export class HeadTimes {
-  readonly #numbers: Float64Array;
-  readonly #mask: number;
-  /** From 1, since 0 marks a free slot. */
+  /** The table grows with its lists, up to this size. A new list then replaces another one. */
+  bytesMax: number;
+  #numbers = new Float64Array(0);
+  #buckets = 0;
+  #taken = 0;
+  #replaced = 0;
+  /** The types whose times were asked for. The bucket and the owner tell the number, so no slot holds it. */
   readonly #typeNumbers = new Map<AssociationType, number>();
 
-  constructor(cacheBytes: number, cache: keyof typeof sizes = 'withSpace') {
-    const { cacheBytesPerSlot, slotsMax } = sizes[cache];
-    const slots = 2 ** Math.floor(Math.log2(Math.min(Math.max(1, cacheBytes / cacheBytesPerSlot), slotsMax)));
-    this.#numbers = new Float64Array(slots * numbersPerSlot);
-    this.#mask = slots - 1;
+  constructor(bytesMax: number) {
+    this.bytesMax = bytesMax;
   }
 
   get bytes(): number {
@@ -34,38 +33,68 @@ export class HeadTimes {
   }
 
   get(from: EntityId, type: AssociationType): number | undefined {
-    const offset = this.#find(from, type);
-    return offset < 0 ? undefined : this.#numbers[offset + 2];
+    const offset = this.#find(from, this.#typeNumbers.getOrInsert(type, this.#typeNumbers.size));
+    return offset < 0 ? undefined : this.#numbers[offset + 1];
   }
 
+  /** It ignores a type for which nobody has asked. */
   set(from: EntityId, type: AssociationType, time: number): void {
-    const number = this.#typeNumbers.getOrInsert(type, this.#typeNumbers.size + 1);
-    const offset = this.#offsetOf(from, number);
-    this.#numbers[offset] = from;
-    this.#numbers[offset + 1] = number;
-    this.#numbers[offset + 2] = time;
+    const number = this.#typeNumbers.get(type);
+    if (number === undefined) return;
+    if (2 * this.#taken >= this.#buckets * slotsPerBucket) this.#grow();
+    this.#put(from, number, time);
   }
 
   /** Call it whenever an edge of the list changes. */
   forget(from: EntityId, type: AssociationType): void {
-    const offset = this.#find(from, type);
-    if (offset >= 0) this.#numbers[offset + 1] = 0;
+    const offset = this.#find(from, this.#typeNumbers.get(type) ?? Infinity);
+    if (offset < 0) return;
+    this.#numbers[offset] = 0;
+    this.#taken -= 1;
   }
 
   clear(): void {
-    if (this.#typeNumbers.size > 0) this.#numbers.fill(0);
-    this.#typeNumbers.clear();
+    if (this.#taken > 0) this.#numbers.fill(0);
+    this.#taken = 0;
   }
 
-  #find(from: EntityId, type: AssociationType): number {
-    const number = this.#typeNumbers.get(type);
-    if (number === undefined) return -1;
-    const offset = this.#offsetOf(from, number);
-    return this.#numbers[offset] === from && this.#numbers[offset + 1] === number ? offset : -1;
+  /** `holder`: the owner in the slot. 0 finds a free one. */
+  #find(from: number, typeNumber: number, holder = from): number {
+    if (typeNumber >= this.#buckets) return -1;
+    const start = this.#startOf(from, typeNumber);
+    for (let offset = start; offset < start + numbersPerBucket; offset += 2)
+      if (this.#numbers[offset] === holder) return offset;
+    return -1;
   }
 
-  /** The lists of one owner have neighbouring slots, since a feed often asks for several. */
-  #offsetOf(from: EntityId, typeNumber: number): number {
-    return ((mix(from) + typeNumber) & this.#mask) * numbersPerSlot;
+  #put(from: number, typeNumber: number, time: number): void {
+    if (typeNumber >= this.#buckets) return;
+    let offset = this.#find(from, typeNumber);
+    if (offset < 0 && (offset = this.#find(from, typeNumber, 0)) >= 0) this.#taken += 1;
+    if (offset < 0) offset = this.#startOf(from, typeNumber) + 2 * (this.#replaced++ % slotsPerBucket);
+    this.#numbers[offset] = from;
+    this.#numbers[offset + 1] = time;
   }
+
+  #grow(): void {
+    const [numbers, before] = [this.#numbers, this.#buckets];
+    const buckets = Math.min(Math.max(bucketsMin, 2 * before), Math.floor(this.bytesMax / bucketBytes));
+    if (buckets <= before) return;
+    [this.#numbers, this.#buckets, this.#taken] = [new Float64Array(buckets * numbersPerBucket), buckets, 0];
+    for (let offset = 0; offset < numbers.length; offset += 2) {
+      const from = numbers[offset] ?? 0;
+      const typeNumber = (Math.floor(offset / numbersPerBucket) + before - (hashOf(from) % before)) % before;
+      if (from !== 0) this.#put(from, typeNumber, numbers[offset + 1] ?? noHead);
+    }
+  }
+
+  /** The lists of one owner have neighbouring buckets, since a feed often asks for several. */
+  #startOf(from: number, typeNumber: number): number {
+    return ((hashOf(from) + typeNumber) % this.#buckets) * numbersPerBucket;
+  }
+}
+
+/** A small integer, whose remainder is cheap. */
+function hashOf(id: number): number {
+  return mix(id) >>> 2;
 }
