@@ -85,6 +85,8 @@ export class Reader {
   /** Divides long work into slices. Null if no resolver has needed it. */
   #work: LongWork | null = null;
   #prepared: Map<object, Map<unknown, unknown>> | null = null;
+  /** See `noteOwner`. Null: this run knows none. */
+  #owners: Map<EntityId, Pick<Association, 'type' | 'to'>> | null = null;
   /** Reads the graph without what a large deletion will remove. Null if none is under way, and undefined until this run asks. */
   #remaining: MaybePromise<RemainingReader | null> | undefined;
 
@@ -107,6 +109,7 @@ export class Reader {
     this.#hasLooked = false;
     this.#remaining = undefined;
     this.#prepared = null;
+    this.#owners = null;
     this.#run++;
     this.#work?.drop();
     this.#dependencies?.clear();
@@ -304,10 +307,24 @@ export class Reader {
     name: Name,
     after?: ListPosition,
   ): MaybePromise<ListPosition[Name] | null> {
-    const cached = this.#cachedEnds?.newest(from, type, name, after);
-    if (cached === undefined) return this.#newestOfEdges({ from, type, length: 1, after }, name);
+    let known = this.#cachedEnds?.newest(from, type, name, after);
+    if (known === undefined && name === 'to' && after === undefined) known = this.#ownerOf(from, type)?.[name];
+    if (known === undefined) return this.#newestOfEdges({ from, type, length: 1, after }, name);
     this.#noteList(from, type);
-    return cached;
+    return known;
+  }
+
+  /**
+   * Notes the only end of a single association, which its inverse list has shown: a post among Ada's posts has her as its author.
+   * `newest` then need not load it.
+   */
+  noteOwner(id: EntityId, type: AssociationType, to: EntityId): void {
+    (this.#owners ??= new Map()).set(id, { type, to });
+  }
+
+  #ownerOf(id: EntityId, type: AssociationType): Partial<ListPosition> | undefined {
+    const owner = this.#owners?.get(id);
+    return owner?.type === type ? owner : undefined;
   }
 
   /** Apart from `newest`, where its closure would take memory at every hit. */
@@ -513,7 +530,8 @@ export class Reader {
   ): MaybePromise<Value> {
     this.memory?.add('query' in need ? missedQueryBytes(needText(need)) : estimatedBytes.miss);
     this.#hasMissedQuery ||= 'query' in need;
-    for (const key of this.#onMiss?.(need) ?? []) (this.#ahead ??= []).push(key);
+    for (const key of this.#onMiss?.(need) ?? [])
+      if (key.kind !== 'list' || this.#ownerOf(key.from, key.type) === undefined) (this.#ahead ??= []).push(key);
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheMap: new NeedMap(),
       // After the promises that are settled now, as DataLoader does by default.

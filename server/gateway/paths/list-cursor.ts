@@ -2,7 +2,7 @@
 import { bound } from '#server/graph/bound.ts';
 import { endsOfPrefix, type ListEnds } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { growth } from '#server/graph/lists/page-fill.ts';
 import { prefixLengthMax } from '../context/edges-after.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
@@ -37,6 +37,8 @@ export class ListCursor {
   readonly #merged: Merged;
   readonly #lists: Lists;
   readonly #nth: number;
+  /** The single association that leads back from each entry, if it may have to be loaded. */
+  readonly #back: AssociationType | null;
   #ends = nothingRead;
   #at = 0;
   /** How many edges were last asked for. */
@@ -52,6 +54,9 @@ export class ListCursor {
     this.#merged = merged;
     this.#lists = lists;
     this.#nth = nth;
+    this.#back = merged.reader.unfiltered.holdsAll(lists.step.toType)
+      ? null
+      : merged.reader.singleInverseOf(lists.step);
     // Its owner's rule need not be decided again.
     if (lists.ownersBy !== null) merged.reader.context.noteVisibleEnds([this.from], lists.ownersBy);
   }
@@ -83,6 +88,7 @@ export class ListCursor {
       this.#lists.step.type,
       waysOfList(this.#lists, this.#nth),
     );
+    if (this.#back !== null) this.#merged.reader.unfiltered.noteOwner(entry.to, this.#back, this.from);
     this.#moveTo(this.#at + 1);
     return entry;
   }
