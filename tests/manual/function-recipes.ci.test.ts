@@ -81,6 +81,9 @@ test('a like stores one notice, which only the author reads, and which goes with
   const nodes = ['cleo', 'bob'].map((handle) => ({ actor: { handle } }));
   expect(await ada.query(query)).toEqual({ notices: { totalCount: 2 }, me: { notices: { nodes } } });
   expect(await bob.query(query)).toMatchObject({ notices: { totalCount: 0 } });
+  await change(ada, `{ deleteNotices(input: { where: { actor: { id: { eq: "${bob.id}" } } } }) { count } }`);
+  await change(bob, '($post: ID!) { like(post: $post) { id } }', { post });
+  expect(await ada.query(query)).toMatchObject({ notices: { totalCount: 1 } });
   await change(ada, '($post: ID!) { deletePost(input: { id: $post }) { __typename } }', { post });
   expect(await ada.query(query)).toMatchObject({ notices: { totalCount: 0 } });
 });

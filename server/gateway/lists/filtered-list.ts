@@ -9,7 +9,7 @@ import {
 } from '#server/graph/opaque-text.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { inTextOrderOf } from '#server/graph/query/former-texts.ts';
 import { compareSorted } from '#server/graph/query/directions.ts';
@@ -34,7 +34,7 @@ import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } 
 import { associationConnection, cursorOfEdge, type Connection, type Edge } from './connections.ts';
 import { presentCursor } from './former-cursors.ts';
 import { listFieldOf, type ListField, type Row } from './list-field.ts';
-import { planList, type ListArguments, type ListPlan } from './list-plan.ts';
+import { countedConditions, planList, type ListArguments, type ListPlan } from './list-plan.ts';
 import type { Page } from './pages.ts';
 import type { TwoWayList } from './paging.ts';
 import type { FieldInfo } from '../resolvers/resolver.ts';
@@ -184,7 +184,7 @@ class FilteredList implements TwoWayList<Edge, IndexCursor> {
   #countByQuery(): MaybePromise<number | null> {
     const within = this.#within;
     const countOf = (plan: ListPlan): StoreQuery => {
-      return { kind: 'count-indexed', type: plan.type, within, where: plan.isGuarded ? readable(plan) : plan.where };
+      return { kind: 'count-indexed', type: plan.type, within, where: countedConditions(plan) };
     };
     return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
   }
@@ -277,14 +277,6 @@ function sortedBeyond(
 
 function inListOrder({ value, id }: IndexCursor): ListPosition {
   return { time: numberOf(String(value)), to: id };
-}
-
-/** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
-function readable({ where, orders }: ListPlan): Conditions {
-  const conditions = orders.map(({ property, isOfAssociation = false }): Condition => {
-    return { kind: 'value', property, isOfAssociation, operator: '>=', values: [''] };
-  });
-  return [...where, ...conditions];
 }
 
 function listedEdge(plan: ListPlan, entity: Entity, edge: Edge): Edge {

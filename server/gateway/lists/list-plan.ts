@@ -8,7 +8,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
+import type { Condition, Conditions, IndexOrder, WordsCondition } from '#server/graph/query/indexed-query.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
 import type { Filterable, FormOf, OrderBy, Where } from '#server/graph/query/where.ts';
@@ -112,6 +112,14 @@ export function planList(context: OperationContext, list: PlannedList, args: Lis
     return { withForm, ...shared.plan };
   };
   return withForm(sortForm);
+}
+
+/** The conditions for a count. A sorted list lacks the entities whose value the client may not read, and these hold for all others. */
+export function countedConditions({ isGuarded, orders, where }: ListPlan): Conditions {
+  const readable = ({ property, isOfAssociation = false }: IndexOrder): Condition => {
+    return { kind: 'value', property, isOfAssociation, operator: '>=', values: [''] };
+  };
+  return isGuarded ? [...where, ...orders.map(readable)] : where;
 }
 
 function keyOfArguments({ where, orderBy, thenBy, since, until, words }: ListArguments): string {

@@ -15,7 +15,7 @@ const served = pathSchema({
     each: [Post!]! @through(paths: "posts", repeats: true)
     ranked: [Post!]! @through(paths: "posts(rank: 1)", repeats: true)
     queried: [Post!]! @through(paths: "posts(rank: 1)")
-    unranked: [Post!]! @through(paths: "posts(rank: null)")
+    unranked: [Post!]! @through(paths: "posts(rank: null)", repeats: true)
     fresh: [Post!]! @through(paths: "posts", except: "boosts")
     unmuted: [Post!]! @through(paths: "boosts", except: "muted.posts")
     quiet: [Post!]! @through(paths: "posts", except: "boosts.replies+")
@@ -78,11 +78,12 @@ test('totalCount counts long lists, also those that overlap or have a condition'
   expect(await listOf(graph, 'unranked { totalCount }')).toEqual({ totalCount: 1_000 });
 });
 
-test('totalCount ends at 10,000, unless the counts of the lists tell it, and an entity is found by its id beyond that', async () => {
+test('totalCount ends at 10,000, unless the counts of the lists or a query tell it, and an entity is found by its id beyond that', async () => {
   const graph = await graphWith(10_001, (post, index) => [['ada', 'wrote', post, index]]);
-  expect(await listOf(graph, `own(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 10_000 });
-  expect(await listOf(graph, `own(since: ${timeText(0)}) { totalCount }`)).toEqual({ totalCount: null });
-  expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: 10_001 });
+  expect(await listOf(graph, `each(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 10_000 });
+  expect(await listOf(graph, `each(since: ${timeText(0)}) { totalCount }`)).toEqual({ totalCount: null });
+  for (const list of ['own', `own(since: ${timeText(0)})`, 'own(orderBy: { rank: ASC })'])
+    expect(await listOf(graph, `${list} { totalCount }`)).toEqual({ totalCount: 10_001 });
   const where = `where: { id: { eq: "${encodeGlobalId('Post', graph.idOf('p0'))}" } }`;
   expect(await listOf(graph, `both(${where}) { totalCount nodes { name } }`)).toEqual({
     totalCount: 1,

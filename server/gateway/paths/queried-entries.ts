@@ -11,7 +11,7 @@ import { widthMax } from '#server/graph/through-fields.ts';
 import { quickItems } from '../context/long-work.ts';
 import { allOf, andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { conditionsForReader } from '../lists/caller-in-where.ts';
-import { isPartial } from '../lists/connections.ts';
+import { isPartial, numberIn } from '../lists/connections.ts';
 import { DistinctEntries, entryOf, isInTime, positionAfter } from './entries.ts';
 import type { Entry, EntryStream, Position, Sorted, Ways } from './entries.ts';
 import { waysOfList } from './reached.ts';
@@ -32,8 +32,8 @@ export interface Queries {
   readonly work: 'conditions' | 'sortingAcrossLists';
 }
 
-/** Null if there are none. */
-export function* queriesOf(asked: Asked): Waiting<Queries | null> {
+/** Null if there are none. `isCount`: their order does not matter. */
+export function* queriesOf(asked: Asked, { isCount = false } = {}): Waiting<Queries | null> {
   const { ends, order } = asked;
   const { itemType, repeats, width } = ends.field;
   const { context, unfiltered, work } = ends.reader;
@@ -43,7 +43,7 @@ export function* queriesOf(asked: Asked): Waiting<Queries | null> {
   // Without a whole cache, the database would get a query for each list.
   const areFew = !ends.mayOverlap && ends.listCount <= (unfiltered.holdsAll(itemType) ? listsMax : 1);
   const ofSteps = areFew ? ends.conditions() : null;
-  if (ofSteps === null && !isSorted) return null;
+  if (ofSteps === null && !isSorted && !isCount) return null;
   const counts = yield* waitFor(
     work.map(ends.distinctLists(), (list) => unfiltered.count(list.from, list.type), quickItems),
   );
@@ -65,6 +65,27 @@ export function* queriesOf(asked: Asked): Waiting<Queries | null> {
   if (ways.length < ends.lists.length) return null;
   const length = counts.reduce((sum, count) => sum + count, 0);
   return { scopes: [null], where: [...asked.where, ...anyOf(ways)], length, work: 'sortingAcrossLists' };
+}
+
+/** The number of entries. Null if no queries find exactly these, or they are too many. */
+export function* countByQueries(asked: Asked): Waiting<number | null> {
+  const { ends, since, until } = asked;
+  const { context, visible } = ends.reader;
+  const queries = ends.exceptions === null ? yield* queriesOf(asked, { isCount: true }) : null;
+  const isOfType = queries?.scopes[0] === null;
+  if (queries === null || (isOfType && (ends.field.checksEnds || since !== null || until !== null))) return null;
+  const where = yield* waitFor(conditionsForReader(context, queries.where));
+  const counts = (isOfType ? [null] : ends.distinctLists()).map((list) =>
+    visible.query({ kind: 'count-indexed', ...listOf(asked, list, where) }),
+  );
+  const results = yield* waitFor(allOf(counts));
+  return results.every(({ kind }) => kind === 'number') ? results.reduce((sum, each) => sum + numberIn(each), 0) : null;
+}
+
+function listOf({ ends, since, until }: Asked, list: Pick<Position, 'from' | 'type'> | null, conditions: Conditions) {
+  const hasTimes = list !== null && (since !== null || until !== null);
+  const where: Conditions = hasTimes ? [{ kind: 'time', since, until }, ...conditions] : conditions;
+  return { type: ends.field.itemType, within: list && { from: list.from, association: list.type }, where };
 }
 
 export class QueriedEntries implements EntryStream {
@@ -98,15 +119,12 @@ export class QueriedEntries implements EntryStream {
   }
 
   #queryOf(scope: Scope, conditions: Conditions, length: number): IndexedQuery {
-    const [{ ends, order, sign, since, until }, last] = [this.#asked, this.#last];
+    const [{ order, sign }, last] = [this.#asked, this.#last];
     const [first = listOrder, second] = order.orders;
     const values = last && (last.values?.map(String) ?? [indexValue(edgeTime, last.time)]);
-    const hasTimes = scope !== null && (since !== null || until !== null);
     const query: IndexedQuery = {
       kind: 'indexed',
-      type: ends.field.itemType,
-      within: scope && { from: scope.from, association: scope.type },
-      where: hasTimes ? [{ kind: 'time', since, until }, ...conditions] : conditions,
+      ...listOf(this.#asked, scope, conditions),
       order: second ? order.orders : first,
       after: last && { value: second ? values : (values?.[0] ?? ''), id: last.to },
       length,

@@ -1,4 +1,5 @@
 /** The connection of a field with `@through`: its arguments, cursors, pages and count. */
+import { bound } from '#server/graph/bound.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { PageFill } from '#server/graph/lists/page-fill.ts';
@@ -11,7 +12,7 @@ import { quickItems } from '../context/long-work.ts';
 import { andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../operation/operation-context.ts';
 import { edgeResolvers, readableOfEdge, type ConnectionArguments, type Edge } from '../lists/connections.ts';
-import { planList, type ListArguments } from '../lists/list-plan.ts';
+import { countedConditions, planList, type ListArguments } from '../lists/list-plan.ts';
 import type { Page } from '../lists/pages.ts';
 import type { TwoWayList } from '../lists/paging.ts';
 import type { FieldInfo, FieldResolvers } from '../resolvers/resolver.ts';
@@ -19,7 +20,7 @@ import { Distinct } from './distinct.ts';
 import type { Entry, EntryStream, Position, Sorted, Ways } from './entries.ts';
 import { EntryOrder, withEdgeOrders } from './order.ts';
 import { PathReader } from './path-reader.ts';
-import { QueriedEntries, queriesOf, type Queries } from './queried-entries.ts';
+import { countByQueries, QueriedEntries, queriesOf, type Queries } from './queried-entries.ts';
 import { SeenConditions } from './seen-conditions.ts';
 import { allNamed, allSorted, namingCondition, SortedEntries, type Asked } from './sorted-entries.ts';
 import { Walk } from './walk.ts';
@@ -28,6 +29,8 @@ import { Walk } from './walk.ts';
 const checkedMax = 10_000;
 /** So many entries are counted at a time. */
 const countedAtOnce = 1_000;
+/** A longer list is counted without reading it, if that is possible. */
+const countedFirst = bound(countedAtOnce, { small: 2 });
 /** A count goes on only while the query has needed fewer look-ups. That leaves enough of its limit for the other fields. */
 const countLookupsMax = 25_000;
 
@@ -108,6 +111,8 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #walk: Walk;
   readonly #args: ConnectionArguments;
   readonly #where: Conditions = [];
+  /** The same without the entries that an order leaves out. */
+  readonly #counted: Conditions = [];
   readonly #order: EntryOrder;
   /** The conditions and the order that are about the entities, if there are any. */
   readonly #seen: SeenConditions | null = null;
@@ -125,8 +130,10 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
     this.#order = ordersOfTime[field.repeats ? 'repeated' : 'once'];
     if (args.where || args.orderBy || args.thenBy) {
       const list = { type: field.itemType, association: null, withOrders: withEdgeOrders };
-      const { type, where, orders: order } = planList(context, list, args, info);
+      const plan = planList(context, list, args, info);
+      const { type, where, orders: order } = plan;
       this.#where = where;
+      this.#counted = countedConditions(plan);
       this.#order = new EntryOrder(order, field.repeats);
       if (where.length > 0 || this.#order.isByEntity) this.#seen = new SeenConditions(context, { type, where, order });
     }
@@ -147,22 +154,25 @@ export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly count = (): MaybePromise<number | null> => perform(this.#count());
 
   *#count(): Waiting<number | null> {
-    for (let wanted = countedAtOnce + 1; ; wanted += countedAtOnce) {
+    for (let wanted = countedFirst + 1; ; wanted += countedAtOnce) {
       const { asked, fill } = yield* this.#findFromStart(wanted);
       if (fill.head.complete) return fill.found.length;
       const { ends, walk } = asked;
       // Beyond the bound of a repeated step, a count would tell of a part only.
-      if (walk.isCut && ends.lists.some(({ step }) => step.isRepeated)) return null;
-      const sum = wanted > countedAtOnce + 1 ? null : yield* waitFor(this.#sumOfCounts(asked));
+      const isPart = walk.isCut && ends.lists.some(({ step }) => step.isRepeated);
+      if (isPart && wanted > countedAtOnce) return null;
+      const sum = isPart || wanted > countedFirst + 1 ? null : yield* waitFor(this.#countAtOnce(asked));
       if (sum !== null || fill.found.length < wanted || ends.reader.unfiltered.lookups > countLookupsMax) return sum;
     }
   }
 
-  /** Counts a list without reading it. An order can leave entries out, as a condition does. */
-  #sumOfCounts({ ends, order, since, until, where }: Asked): MaybePromise<number | null> {
-    if (where.length > 0 || order.orders.length > 0 || since !== null || until !== null) return null;
+  /** Counts a list without reading it: by the stored counts of its last lists, or by queries. */
+  #countAtOnce(asked: Asked): MaybePromise<number | null> {
+    const { ends, order, since, until, where } = asked;
+    const isWhole = where.length === 0 && order.orders.length === 0 && since === null && until === null;
+    const byQueries = () => perform(countByQueries({ ...asked, where: this.#counted }));
     return orElse(
-      () => perform(ends.sumOfCounts()),
+      () => andThen(isWhole ? perform(ends.sumOfCounts()) : null, (sum) => sum ?? byQueries()),
       (error) => {
         if (error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') return null;
         throw error;
