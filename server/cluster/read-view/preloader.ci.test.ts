@@ -401,7 +401,8 @@ test('of a graph that is larger than the cache, a small type is loaded as a whol
   const bench = new Bench();
   const people = range(40).map(() => bench.create('User', '', true));
   for (const [nth, id] of people.entries()) bench.toggle(id, range(nth % 8 === 0 ? 50 : 2));
-  const [photos = [], statuses = []] = ['Photo', 'Status'].map((each) => range(1_000).map(() => bench.create(each)));
+  // The statuses alone are more than the cache holds.
+  const [photos = [], statuses = []] = ['Photo', 'Status'].map((each) => range(1_500).map(() => bench.create(each)));
   const cache = await bench.start(85_000);
   const keysOf = (id: EntityId): CacheKey[] => [
     { kind: 'entity', id },
@@ -487,7 +488,7 @@ function hasAllPeople({ graph }: Bench, cache: GraphCache): boolean {
   if (!cache.coverage.coversType('User')) return false;
   const ids = [...cache.idsOfType('User')].filter((id) => id !== null);
   const people = [...graph.entities.values()].filter((entity) => entity.type === 'User');
-  expect(new Set(ids.map((id) => cache.entity(id)))).toEqual(new Set(people));
+  expect(ids.sort((one, other) => one - other).map((id) => cache.entity(id))).toEqual(people);
   return true;
 }
 
@@ -541,7 +542,8 @@ test('an old type is not whole if it is too large, or once it has grown too much
   expect(hasAllPeople(large, await large.start(20_000))).toBe(false);
   const { bench } = withOldPeople(20);
   const cache = await bench.start(20_000);
-  const states = range(300).map(() => (bench.create(), hasAllPeople(bench, cache)));
+  // A type is judged when one of its entities is about to be evicted, so the cache must turn over.
+  const states = range(400).map(() => (bench.create(), hasAllPeople(bench, cache)));
   expect([states[0], states.at(-1)]).toEqual([true, false]);
 });
 
