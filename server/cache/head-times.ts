@@ -37,7 +37,7 @@ export class HeadTimes {
     return offset < 0 ? undefined : this.#numbers[offset + 1];
   }
 
-  /** It ignores a type for which nobody has asked. */
+  /** It does nothing until `get` has been called with this type, so lists outside of feeds take no slots. */
   set(from: EntityId, type: AssociationType, time: number): void {
     const number = this.#typeNumbers.get(type);
     if (number === undefined) return;

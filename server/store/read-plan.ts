@@ -112,7 +112,7 @@ export class ReadPlan {
 /** The edges of lists that are read whole, by type and by the entity at which they begin. */
 type WholeLists = Map<string, Map<EntityId, Association[]>>;
 
-/** Values that one branch reads, each found by one of its columns. Null: it has no row so far. */
+/** One branch that reads many keys. `found` has the value of each key, or null while no row for it has arrived. */
 interface Shared<Read = unknown> {
   readonly template: string;
   readonly before: readonly SqlValue[];

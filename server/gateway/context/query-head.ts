@@ -1,4 +1,4 @@
-import { idsIn, withOnly, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, withOnly, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { HeadStream, PageFill } from '#server/graph/lists/page-fill.ts';
 import { andThen, waitFor, type MaybePromise, type Waiting } from './maybe-promise.ts';
@@ -7,6 +7,13 @@ import { andThen, waitFor, type MaybePromise, type Waiting } from './maybe-promi
 export interface Answer {
   readonly result: StoreResult;
   readonly length: number;
+}
+
+export function answerOf(
+  reader: { query(query: StoreQuery): MaybePromise<StoreResult> },
+  query: Extract<StoreQuery, { readonly length: number }>,
+): MaybePromise<Answer> {
+  return andThen(reader.query(query), (result) => ({ result, length: query.length }));
 }
 
 /** The entities that a query finds, as far as they pass a filter. If too few pass, the query is asked again for more. */

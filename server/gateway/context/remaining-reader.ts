@@ -19,7 +19,7 @@ import { edgeTime, indexValue, listOrder } from '#server/graph/query/property-in
 import { not } from '#server/graph/rules/logic.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from './maybe-promise.ts';
 import type { LongWork } from './long-work.ts';
-import { QueryHead } from './query-head.ts';
+import { answerOf, QueryHead } from './query-head.ts';
 
 /** This many doomed entries at the head of a list are skipped one by one. A query finds what follows more. */
 const skippedMax = bound(256, { small: 1 });
@@ -146,7 +146,7 @@ export class RemainingReader {
   /** Leaves out the doomed entities. Null: too few are left. */
   *#checked(query: ListQuery, options: { readonly hasFallback: boolean }): Waiting<StoreResult | null> {
     const skipped = options.hasFallback ? skippedMax : missedMax;
-    const ask = (length: number) => andThen(this.#stored.query({ ...query, length }), (result) => ({ result, length }));
+    const ask = (length: number) => answerOf(this.#stored, { ...query, length });
     const head = new QueryHead(ask, (ids) => perform(this.#staying(ids, (id) => id)), query.length + skipped);
     return (yield* head.first(query.length, options)) ?? head.unchanged;
   }

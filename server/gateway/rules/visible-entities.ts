@@ -10,7 +10,7 @@ import { policyOf } from '../context/run-policy.ts';
 import { RunMemo, type MemoReader } from '../context/run-memo.ts';
 import type { AuthorizerOptions, ReadAuthorizer, VisibleEntity } from './read-authorizer.ts';
 
-/** These fields tell of properties that the query does not name. */
+/** A query with one of these fields can show any property, so all rules of properties are decided for it. */
 const fieldsOfAllProperties = ['properties', 'unreadable'];
 
 /** The same text for entities of a type of which the same properties are hidden. */

@@ -30,7 +30,7 @@ import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { askedList, isPlain } from '#server/graph/rules/restricted-list.ts';
 import type { AskedList, Place, Restriction } from '#server/graph/rules/restricted-list.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
-import { QueryHead, type Answer } from '../context/query-head.ts';
+import { answerOf, QueryHead, type Answer } from '../context/query-head.ts';
 import type { ReadAuthorizer, AuthorizerOptions } from './read-authorizer.ts';
 import type { UnfilteredReader } from './scanned-reader.ts';
 import { isIntact } from './schema-history.ts';
@@ -240,14 +240,13 @@ export class VisibleLists {
     const lengthMax = Math.max(wanted, Math.min(headFactor * wanted, longList));
     const asked = yield* this.#queries.withoutRules(exclusion ? { ...query, where: exclusion.shared } : query, left);
     if (asked === null) return nothingFor(query);
-    const answerOf = (length: number) =>
-      andThen(this.#reader.query({ ...asked, length }), (result) => ({ result, length }));
     const ask = (needed: number): MaybePromise<Answer> => {
       // Denials seldom hide anything.
-      if (needed === wanted && left.ofEntries?.grants === null) return answerOf(wanted);
+      if (needed === wanted && left.ofEntries?.grants === null)
+        return answerOf(this.#reader, { ...asked, length: wanted });
       const length = Math.min(Math.ceil(spareFactor * needed), lengthMax);
       const result = this.#reader.queryIfIndexed({ ...asked, length }, lengthMax - length);
-      return result === undefined ? answerOf(lengthMax) : { result, length };
+      return result === undefined ? answerOf(this.#reader, { ...asked, length: lengthMax }) : { result, length };
     };
     const notExcluded = (ids: readonly EntityId[]) => this.#graph.allowedAmong(exclusion?.rule ?? noRule, ids, itself);
     const visible = (ids: readonly EntityId[]) => andThen(this.#visible(query, left, ids, itself), notExcluded);
@@ -430,7 +429,7 @@ export class VisibleLists {
     type: EntityType,
     inOrder: (ids: readonly EntityId[]) => MaybePromise<readonly EntityId[]>,
   ): Waiting<StoreResult> {
-    const ask = (length: number) => andThen(this.#reader.query({ ...query, length }), (result) => ({ result, length }));
+    const ask = (length: number) => answerOf(this.#reader, { ...query, length });
     const visible = (ids: readonly EntityId[]) => {
       if (!this.#rights.isOpen(type)) this.#options.plans?.current?.noteChecked(ids);
       return this.#reader.work.filter(ids, (id) => this.#graph.isVisible(id, type));
